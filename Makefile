@@ -263,7 +263,7 @@ test-integrations: build build-istiod build-telemetry install-cosign install-kub
 	$(TEST_SYSTEM) -count=1 -timeout=20m -tags=nomsgpack ./gatewayapi
 
 .PHONY: test-traffic
-test-traffic: build install-mesh ## Make real calls through Envoy on unmodified Istio. Requires root. TESTFLAGS=-short uses only the shared mesh.
+test-traffic: build install-mesh $(if $(filter -short,$(TESTFLAGS)),,install-prometheus) ## Make real calls through Envoy on unmodified Istio. Requires root. TESTFLAGS=-short uses only the shared mesh.
 	@./test/install.sh apt cc=gcc /usr/include/time.h=libc6-dev ipset /usr/sbin/named=bind9 dig=bind9-dnsutils
 	@./test/install.sh conda $(BIN)/postgresql postgres=postgresql=17.6
 	cd test && go build -ldflags='-s -w' -o $(BIN)/firewall ./mesh/firewall

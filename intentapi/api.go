@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/gin-gonic/gin"
+	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/semaphore"
 
 	"github.com/meshwright/meshwright/api/response"
@@ -40,10 +41,10 @@ type Config struct {
 	Delivery  *delivery.Observer
 	Backups   Backups
 	Members   Members
-	DNSNames  DNSNames       // nil if the hub publishes no names
-	Member    string         // the name of this node
-	Metrics   http.Handler   // serves /metrics
-	LogLevel  *slog.LevelVar // the level of all of this node's loggers; admins may change it
+	DNSNames  DNSNames            // nil if the hub publishes no names
+	Member    string              // the name of this node
+	Metrics   prometheus.Gatherer // for /metrics
+	LogLevel  *slog.LevelVar      // the level of all of this node's loggers; admins may change it
 
 	// Expiry has the deadlines of the certificates that the node holds or trusts. It may be nil.
 	Expiry *expiry.Monitor

@@ -54,6 +54,27 @@ func (s *server) appCalls(query string) string {
 	return text
 }
 
+// TestFailingServices checks that only the readers of a project see its failing services in the fleet's status.
+func TestFailingServices(t *testing.T) {
+	t.Parallel()
+	s, issuer := startWithAccess(t)
+	s = s.withToken(issuer.Token("root"))
+	s.turnOnReports("edge-1")
+	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
+	refused := callTo("web", intent.FailureNoConnection, 0)
+	refused.IsPersistent = true
+	s.reportFailedCalls("edge-1", refused)
+
+	basket := response.FailingService{
+		Service: "shop/production/basket", Project: "shop", IsOutage: true, Servers: response.FailingClusters{Outage: 1, Reporting: 1}, Cluster: "acme/edge-1",
+	}
+	for user, want := range map[string][]response.FailingService{"viewer": {basket}, "viewer-elsewhere": nil} {
+		var status response.FleetStatus
+		parseInto(t, s.withToken(issuer.Token(user)).must(200, "GET", "/v2/status", "").body, &status)
+		diff(t, user, want, status.FailingServices)
+	}
+}
+
 // TestAppCalls checks which records are listed for web on edge-2 and for basket on edge-1, and which of them
 // change the verdict.
 func TestAppCalls(t *testing.T) {

@@ -75,7 +75,7 @@ func inMemory(b testing.TB) *intentapi.API {
 	c.Store, c.Backups, c.Members, c.Snapshots = m, unused, unused, snapshot.New(snapshots)
 	c.Member = "node-1"
 	c.Delivery = &delivery.Observer{Snapshots: c.Snapshots, Tracker: clusters.NewTracker(clusters.TrackerConfig{Store: m}), Now: c.Now}
-	c.Metrics, c.Registerer, c.Logger = http.NotFoundHandler(), registry, slog.New(slog.NewJSONHandler(io.Discard, nil))
+	c.Metrics, c.Registerer, c.Logger = registry, registry, slog.New(slog.NewJSONHandler(io.Discard, nil))
 	api, err := intentapi.New(c)
 	if err != nil {
 		b.Fatal(err)

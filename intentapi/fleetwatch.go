@@ -23,7 +23,7 @@ import (
 type fleetMoment struct {
 	revision intent.Revision
 	states   map[string]response.FleetCluster // by provider/cluster
-	silent   []string
+	hub      response.HubStatus
 	change   []byte       // the event that leads from the previous moment to this one
 	next     *fleetMoment // nil for the latest moment; guarded by the feed's mu
 }
@@ -76,7 +76,7 @@ func (f *fleetFeed) after(m *fleetMoment) *fleetMoment {
 // newFleetMoment computes the present state of every cluster.
 func newFleetMoment(ctx context.Context, observer *delivery.Observer, st *state.State) *fleetMoment {
 	out := &fleetMoment{revision: st.Revision(), states: make(map[string]response.FleetCluster, st.Len(intent.KindCluster))}
-	out.silent = observer.VisitFleet(ctx, st, func(o *intent.Object, status *response.ClusterStatus, problems int) {
+	out.hub = observer.VisitFleet(ctx, st, func(o *intent.Object, status *response.ClusterStatus, problems int) {
 		spec := o.ClusterSpec()
 		out.states[status.Cluster] = response.FleetCluster{
 			Cluster: status.Cluster, Sync: status.Sync, Health: status.Health, Problems: problems, Since: status.Since,
@@ -88,7 +88,7 @@ func newFleetMoment(ctx context.Context, observer *delivery.Observer, st *state.
 
 // eventTo returns the event that leads from m to next, or nil if nothing has changed.
 func (m *fleetMoment) eventTo(next *fleetMoment) []byte {
-	e := response.FleetEvent{Revision: next.revision, Clusters: []response.FleetCluster{}, SilentMembers: next.silent}
+	e := response.FleetEvent{Revision: next.revision, Clusters: []response.FleetCluster{}, HubStatus: next.hub}
 	for name, state := range next.states {
 		if !reflect.DeepEqual(m.states[name], state) {
 			e.Clusters = append(e.Clusters, state)
@@ -100,7 +100,7 @@ func (m *fleetMoment) eventTo(next *fleetMoment) []byte {
 		}
 	}
 	hasSameClusters := len(e.Clusters)+len(e.Removed) == 0
-	if hasSameClusters && m.revision == next.revision && slices.Equal(m.silent, next.silent) {
+	if hasSameClusters && m.revision == next.revision && reflect.DeepEqual(m.hub, next.hub) {
 		return nil
 	}
 	return encodeFleetEvent(e)
@@ -109,7 +109,7 @@ func (m *fleetMoment) eventTo(next *fleetMoment) []byte {
 // all returns an event that contains all clusters.
 func (m *fleetMoment) all() []byte {
 	clusters := slices.AppendSeq(make([]response.FleetCluster, 0, len(m.states)), maps.Values(m.states))
-	return encodeFleetEvent(response.FleetEvent{Revision: m.revision, All: true, Clusters: clusters, SilentMembers: m.silent})
+	return encodeFleetEvent(response.FleetEvent{Revision: m.revision, All: true, Clusters: clusters, HubStatus: m.hub})
 }
 
 func encodeFleetEvent(e response.FleetEvent) []byte {

@@ -3,8 +3,12 @@ package intentapi
 import (
 	"net/http"
 
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
@@ -36,10 +40,14 @@ func (a *API) missingParts() []field.Violation {
 	return missing
 }
 
-// getMetrics serves the Prometheus metrics of the process.
+// getMetrics serves the Prometheus metrics of the process. Those that name services require a role.
 func getMetrics(r *request) (*rest.Response, error) {
+	metrics := r.Metrics
+	if !r.Caller.HasRole(r.State, intent.ViewAllProjects) {
+		metrics = delivery.WithoutNamedSeries(metrics)
+	}
 	return &rest.Response{Stream: func(w http.ResponseWriter) error {
-		r.Metrics.ServeHTTP(w, r.Gin.Request)
+		promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}).ServeHTTP(w, r.Gin.Request)
 		return nil
 	}}, nil
 }

@@ -21,6 +21,9 @@ import (
 func getFleetStatus(r *request) (*rest.Response, error) {
 	out := r.Delivery.Fleet(r.Context, r.State, r.MaxPage)
 	out.Member = r.Member
+	out.FailingServices = slices.DeleteFunc(out.FailingServices, func(s response.FailingService) bool {
+		return !r.CanRead(intent.ProjectPath(s.Project))
+	})
 	out.Objects = map[intent.Kind]int{}
 	for _, k := range searchedKinds {
 		out.Objects[k] = r.State.Len(k)

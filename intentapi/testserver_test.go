@@ -16,7 +16,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -175,7 +174,7 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	config.Delivery = &delivery.Observer{Snapshots: snapshots, Tracker: tracker, Now: config.Now, BuildTimeout: config.RevisionTimeout}
 	registry.MustRegister(delivery.NewCollector(config.Delivery, store))
 	config.Member = "node-1"
-	config.Metrics = promhttp.HandlerFor(registry, promhttp.HandlerOpts{})
+	config.Metrics = registry
 	config.Registerer, config.Logger = registry, logger
 	api, err := intentapi.New(config)
 	if err != nil {

@@ -152,3 +152,10 @@ func From(err error) *Problem {
 func Internal() *Problem {
 	return New(http.StatusInternalServerError, "internal server error: search the node's log for the request ID for details")
 }
+
+// CutOff returns the problem of a node that can't reach a leader. reason is the store's, such as "no contact with a leader
+// since TIME", and effect completes the sentence.
+func CutOff(reason, effect string) *Problem {
+	const advice = "a majority of the hub's members must be running and reach each other: run `meshwright admin members`"
+	return Unavailable(5, "the hub's node has had "+reason+", so "+effect+"; "+advice)
+}

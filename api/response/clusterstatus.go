@@ -31,8 +31,8 @@ type ClusterStatus struct {
 	Problems []IntentProblem   `json:"problems"`
 	Warnings []warning.Warning `json:"warnings"` // about the intents that affect the cluster
 	// The findings from the facts that the cluster's agent reports, as in the cluster's diagnosis.
-	Findings      []ClusterFinding `json:"findings,omitempty"`
-	SilentMembers []string         `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	Findings []ClusterFinding `json:"findings,omitempty"`
+	HubStatus
 	// The external names that resolve to the cluster, if the hub publishes them itself. Limited to one page.
 	DNSNames []DNSName `json:"dnsNames,omitempty"`
 }

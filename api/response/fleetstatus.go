@@ -16,7 +16,9 @@ type FleetStatus struct {
 	Clusters       FleetTotals         `json:"clusters"`
 	NeedsAttention []ListedCluster     `json:"needsAttention"` // the first clusters that need attention, sorted by severity and then by name
 	ClusterGroups  []ClusterGroup      `json:"clusterGroups,omitempty"`
-	SilentMembers  []string            `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	HubStatus
+	// The services whose calls keep failing in the projects that the caller may read: the outages first, and then by name.
+	FailingServices []FailingService `json:"failingServices,omitempty"`
 	// The active rollouts that the caller may read, oldest first, in the same form as in the list of rollouts.
 	Rollouts []Rollout `json:"rollouts,omitempty"`
 	// The last few istiods that the hub has turned away because they dialed a host that belongs to no cluster. Anyone
@@ -26,6 +28,35 @@ type FleetStatus struct {
 	Warnings []warning.Warning `json:"warnings,omitempty"`
 	// The state of the responding node's readiness notifications to each configured orchestrator.
 	Orchestrators []OrchestratorStatus `json:"orchestrators,omitempty"`
+}
+
+// HubStatus says whether the responding node may lack a part of the status.
+type HubStatus struct {
+	SilentMembers []string `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	// Set if the node can't reach a leader, with the time of its last contact. The node then accepts no writes or reports,
+	// so the whole status may be out of date.
+	CutOff string `json:"cutOff,omitempty"`
+}
+
+// Hub returns h, for the types that embed it.
+func (h HubStatus) Hub() HubStatus { return h }
+
+// FailingService is a service whose calls keep failing, according to the proxies of one project.
+type FailingService struct {
+	Service string `json:"service"` // project/group/service; the name of an external service starts with its kind
+	Project string `json:"project"` // the project that has reported the failures, which may be a client's
+	// Whether calls have an outage in at least half of the callers' or the servers' clusters, which is worth a page.
+	IsOutage bool            `json:"isOutage"`
+	Callers  FailingClusters `json:"callers"` // the clusters on which the project has placed a client
+	Servers  FailingClusters `json:"servers"` // the clusters on which the project runs the service
+	Cluster  string          `json:"cluster"` // a cluster whose diagnosis lists the failures, as provider/cluster
+}
+
+// FailingClusters counts the clusters at one end of a service's calls.
+type FailingClusters struct {
+	Outage    int `json:"outage"`    // the number of clusters in which the service can't be reached, or doesn't respond
+	Warning   int `json:"warning"`   // the number of clusters with only other lasting failures, such as denied requests
+	Reporting int `json:"reporting"` // the number of clusters that report failed calls now, including the failing ones
 }
 
 // FleetTotals counts clusters.
@@ -73,10 +104,10 @@ type OrchestratorStatus struct {
 type FleetEvent struct {
 	Revision intent.Revision `json:"revision"` // the revision of the store
 	// Whether this event lists all clusters. If so, any cluster that is not listed no longer exists.
-	All           bool           `json:"all,omitempty"`
-	Clusters      []FleetCluster `json:"clusters"`                // the clusters whose state has changed
-	Removed       []string       `json:"removed,omitempty"`       // the clusters that no longer exist, as provider/cluster
-	SilentMembers []string       `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	All      bool           `json:"all,omitempty"`
+	Clusters []FleetCluster `json:"clusters"`          // the clusters whose state has changed
+	Removed  []string       `json:"removed,omitempty"` // the clusters that no longer exist, as provider/cluster
+	HubStatus
 }
 
 // FleetCluster is one cluster in a [FleetEvent].

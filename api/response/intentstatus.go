@@ -17,9 +17,9 @@ type IntentStatus struct {
 	Deleted       *Deletion      `json:"deleted,omitempty"`
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 	// Why the intent produces no configuration for any cluster, or for any of the callers' clusters.
-	Message       string            `json:"message,omitempty"`
-	Warnings      []warning.Warning `json:"warnings"`                // about intents that are valid but probably a mistake
-	SilentMembers []string          `json:"silentMembers,omitempty"` // members that did not respond, so their clusters' status may be incomplete
+	Message  string            `json:"message,omitempty"`
+	Warnings []warning.Warning `json:"warnings"` // about intents that are valid but probably a mistake
+	HubStatus
 	// The external names of the services at or below the path, if the hub publishes them itself. Limited to one page.
 	DNSNames []DNSName `json:"dnsNames,omitempty"`
 	// The paths of the other services that describe the same Kubernetes Service. Objects that these services share are

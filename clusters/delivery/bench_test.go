@@ -1,13 +1,7 @@
 package delivery
 
 import (
-	"strings"
 	"testing"
-
-	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/clusters/health"
-	"github.com/meshwright/meshwright/snapshot/resource"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
@@ -45,39 +39,6 @@ func BenchmarkServiceStates(b *testing.B) {
 	}
 }
 
-// newReportingChain returns a rig in which every cluster has a connected agent that has reported its pods and a refused call.
-func newReportingChain(b *testing.B, shops int) *rig {
-	r, watchlists := newRigOf(b, fleettest.Shops(b, fleettest.Chain{Shops: shops})), &health.Cache{}
-	r.newStates()
-	for cluster := range r.State().List(intent.KindCluster, "") {
-		k := &intent.KubernetesFacts{
-			Istiods: []intent.IstiodFacts{{Namespace: "istio-system", Revision: "default", ClusterDomain: "cluster.local"}},
-			Roots:   []string{"root"}, Network: cluster.ClusterSpec().NetworkName(), Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
-		}
-		for _, w := range watchlists.Watchlist(r.State(), cluster.Path).Workloads {
-			k.Workloads = append(k.Workloads, intent.WorkloadFacts{
-				Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: strings.TrimPrefix(w.Selector, "app="), DataPlane: v1.Sidecar, DNSCapture: true}},
-				Service: &intent.ServiceFacts{Ports: []intent.PortFacts{{Port: 8080, TargetPorts: []int{8080}, Protocol: "HTTP"}}},
-			})
-		}
-		refused := intent.FailedCallFacts{TrustDomain: "cluster.local", Count: 1, FailedCallKey: intent.FailedCallKey{
-			Reporter: intent.Pods{Namespace: "shop", Selector: "app=local-5"}, IsIncoming: true, Reason: intent.FailureDenied,
-			Caller: intent.Account{Namespace: "shop", Name: "local-12"}, Port: 8080,
-		}}
-
-		c, summary := r.connect(cluster.Path, clusters.AgentProtocol), r.observer.Snapshots.Summary(cluster.Path)
-		for _, t := range resource.XDSTypes {
-			version, _ := summary.XDSVersion(t.ID)
-			c.Sent(t.GroupKind(), version, summary.Revision)
-			c.Acknowledged(t.GroupKind(), version)
-		}
-		r.tracker.RecordReport(cluster.Path, summary.XDSHash(), summary.Revision, &intent.AgentReport{})
-		r.tracker.RecordFacts(cluster.Path, "digest", &intent.ClusterFacts{Kubernetes: k, FailedCalls: []intent.FailedCallFacts{refused}})
-	}
-	r.store(r.tracker.TakeAcknowledgments()...)
-	return r
-}
-
 // BenchmarkAfterWrite measures the first read after a write that affects none of 10,000 shops.
 func BenchmarkAfterWrite(b *testing.B) {
 	r := newReportingChain(b, 10_000)
@@ -97,4 +58,22 @@ func BenchmarkAfterWrite(b *testing.B) {
 			states.Intent(b.Context(), service.Path)
 		}
 	})
+}
+
+// BenchmarkScrape measures a scrape of 10,000 shops.
+func BenchmarkScrape(b *testing.B) {
+	const shops = 10_000
+	c := newReportingChain(b, shops)
+	measure := func(b *testing.B) {
+		size := len(c.scrape())
+		for b.Loop() {
+			c.scrape()
+		}
+		b.ReportMetric(float64(size), "B/page")
+	}
+	b.Run("healthy", measure)
+	c.fail(shopNames(shops), sent("local-0", "central-0", "NoConnection"))
+	b.Run("one service fails", measure)
+	c.failEverything(shops)
+	b.Run("30 services fail", measure)
 }

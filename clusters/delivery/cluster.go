@@ -48,7 +48,7 @@ func (o *Observer) Cluster(
 	e := v.evidence(summary)
 	out := e.status(len(problems))
 	out.Health = v.healthOf(cluster, &e.xds).Condition("")
-	out.SilentMembers = v.silent
+	out.HubStatus = v.hubStatus()
 	if e.xds.Connectivity != response.Connected && e.expectsXDS() && !st.HasAgent(cluster) { // any of them may be its istiod
 		out.Refusals = append(out.Refusals, v.unknownIstiods()...)
 	}

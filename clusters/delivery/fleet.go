@@ -10,44 +10,49 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/controllers/generators"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // VisitFleet calls visit with the status of each cluster in st and its number of generation problems. The
 // status omits connections, problems and warnings. VisitFleet does not wait for the snapshot cache, so clusters
-// whose snapshots are not built yet are Pending. It returns the nodes that did not respond.
+// whose snapshots are not built yet are Pending.
 func (o *Observer) VisitFleet(
 	ctx context.Context,
 	st *state.State,
 	visit func(cluster *intent.Object, status *response.ClusterStatus, problems int),
-) (silent []string) {
-	return o.observe(ctx, st).visitFleet(ctx, visit)
+) response.HubStatus {
+	v := o.observe(ctx, st)
+	v.visitFleet(ctx, func(cluster *intent.Object, status *briefStatus) {
+		visit(cluster, &status.ClusterStatus, status.problems)
+	})
+	return v.hubStatus()
 }
 
-func (v *observation) visitFleet(ctx context.Context, visit func(*intent.Object, *response.ClusterStatus, int)) (silent []string) {
+func (v *observation) visitFleet(ctx context.Context, visit func(*intent.Object, *briefStatus)) {
 	isBuilt := v.isBuilt(v.state.Revision())
 	failures := v.generatorReport(ctx, v.state, generators.Query{}).FailureCounts
-	var status response.ClusterStatus // reused for every cluster, so visit must not retain it
+	var status briefStatus // reused for every cluster, so visit must not retain it
 	for cluster := range v.state.List(intent.KindCluster, "") {
-		var problems int
-		status, problems = v.briefStatus(cluster.Path, isBuilt, failures)
-		visit(cluster, &status, problems)
+		status = v.briefStatus(cluster.Path, isBuilt, failures)
+		visit(cluster, &status)
 	}
-	return v.silent
 }
 
-// briefStatus returns a cluster's status, without connections, problems and warnings, and its number of
-// generation problems. failures holds the number of external generator failures per cluster.
-func (v *observation) briefStatus(
-	cluster intent.Path,
-	isBuilt bool,
-	failures map[intent.Path]int,
-) (status response.ClusterStatus, problems int) {
+// A briefStatus is a cluster's status without connections, problems and warnings.
+type briefStatus struct {
+	response.ClusterStatus
+	problems int // the number of generation problems
+	report   *health.Report
+}
+
+// briefStatus returns a cluster's status. failures holds the number of external generator failures per cluster.
+func (v *observation) briefStatus(cluster intent.Path, isBuilt bool, failures map[intent.Path]int) (status briefStatus) {
 	if summary := v.Snapshots.Summary(cluster); summary != nil && isBuilt {
-		problems = summary.Problems + failures[cluster]
-		status = v.evidence(summary).status(problems)
+		status.problems = summary.Problems + failures[cluster]
+		status.ClusterStatus = v.evidence(summary).status(status.problems)
 	} else {
-		status = response.ClusterStatus{
+		status.ClusterStatus = response.ClusterStatus{
 			Cluster:   cluster.ClusterName(),
 			Sync:      response.Sync(response.ReasonBuilding, notBuiltMessage),
 			XDSStatus: v.xdsStatus(cluster),
@@ -56,8 +61,9 @@ func (v *observation) briefStatus(
 			status.Agent = &agent.AgentStatus
 		}
 	}
-	status.Health = v.healthOf(cluster, &status.XDSStatus).Condition("")
-	return status, problems
+	status.report = v.healthOf(cluster, &status.XDSStatus)
+	status.Health = status.report.Condition("")
+	return status
 }
 
 // Fleet returns the fleet's totals and up to limit of the clusters and cluster groups in the worst condition. A
@@ -73,12 +79,15 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 	var tooOld []intent.Path
 	v := o.observe(ctx, st)
 	out.Refusals = v.unknownIstiods()
-	out.SilentMembers = v.visitFleet(ctx, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
-		addToTotals(&out.Clusters, c, problems)
+	out.HubStatus = v.hubStatus()
+	services := v.evaluator.NewServiceTally()
+	v.visitFleet(ctx, func(cluster *intent.Object, c *briefStatus) {
+		services.Add(c.report)
+		addToTotals(&out.Clusters, &c.ClusterStatus, c.problems)
 		if c.Agent != nil && c.Agent.IsTooOld() && !cluster.IsShutOut() {
 			tooOld = append(tooOld, cluster.Path)
 		}
-		if !needsAttention(c) {
+		if !needsAttention(&c.ClusterStatus) {
 			return
 		}
 		key := condition{sync: c.Sync, health: c.Health, isBehind: c.Lag.Types > 0}
@@ -93,6 +102,7 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 		equal.clusters = append(equal.clusters, cluster.Path)
 		equal.lags = append(equal.lags, c.Lag)
 	})
+	out.FailingServices = services.FailingServices()
 	if len(tooOld) > 0 {
 		out.Warnings = append(out.Warnings, warning.New(warning.AgentTooOld, "",
 			"this hub no longer supports the agent's release on "+st.DescribeClusters(tooOld)+": upgrade the agent"))

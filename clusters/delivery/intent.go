@@ -36,7 +36,7 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, o
 		return o.Snapshots.IsComplete() || !slices.ContainsFunc(listed, isMissing)
 	})
 	q.observation = o.observe(ctx, st, listed...)
-	out.SilentMembers = q.observation.silent
+	out.HubStatus = q.observation.hubStatus()
 
 	for _, merged := range q.mergeDeliveries(listed, options.MarksOffline) {
 		for _, name := range st.NameClusters(&out.ClusterGroups, merged.clusters) {

@@ -91,6 +91,7 @@ func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
 	all := []*prometheus.Desc{
 		fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind,
 		fleetInstallers, fleetUnused, fleetPaused, fleetAgents, fleetLag,
+		namedErrors, namedShares, namedOutages, namedOmitted,
 	}
 	for _, d := range all {
 		descs <- d
@@ -124,7 +125,10 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	pauseReason := 0
 	versions := map[string]int{}
 	// Queries to the other nodes have their own timeout.
-	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
+	v := c.observer.observe(context.Background(), st)
+	named := namedSeries{services: v.evaluator.NewServiceTally(), errors: map[string][]clusterError{}}
+	v.visitFleet(context.Background(), func(o *intent.Object, status *briefStatus) {
+		named.add(o.Path, status.report)
 		reasons[status.Sync.Reason]++
 		healths[status.Health.State]++
 		if status.Installer != nil {
@@ -150,11 +154,12 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 		case response.Connected:
 			if status.Lag.Types > 0 || status.Sync.Reason == response.ReasonBuilding {
 				behindClusters++
-				c.addLaggingTypes(behind, o.Path, status, now)
+				c.addLaggingTypes(behind, o.Path, &status.ClusterStatus, now)
 			}
 		}
 	})
 	c.behind = behind
+	named.export(gauge)
 	for _, value := range []response.Connectivity{response.Connected, response.Disconnected, response.NeverSeen} {
 		gauge(fleetClusters, float64(connectivity[value]), string(value))
 	}

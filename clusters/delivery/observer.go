@@ -36,6 +36,7 @@ type Observer struct {
 	Tracker      *clusters.Tracker // this node's tracker
 	OtherMembers OtherMembers      // nil if there are no other nodes
 	Generators   Generators        // nil if external generators are not queried
+	CutOff       func() error      // says why the node can't reach a leader; nil if there are no other nodes
 	Now          func() time.Time
 	BuildTimeout time.Duration // limits each wait for the snapshot cache
 
@@ -121,6 +122,16 @@ func (o *Observer) observe(ctx context.Context, st *state.State, only ...intent.
 		return reports
 	})
 	return v
+}
+
+func (v *observation) hubStatus() response.HubStatus {
+	status := response.HubStatus{SilentMembers: v.silent}
+	if v.CutOff != nil {
+		if err := v.CutOff(); err != nil {
+			status.CutOff = err.Error()
+		}
+	}
+	return status
 }
 
 // connectedSince reports whether a cluster is connected to any node, and since when. The cluster need not be among

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"encoding/json"
+	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
@@ -209,4 +211,75 @@ func (r *rig) inEffect(p intent.Path) map[string]string {
 		}
 	}
 	return out
+}
+
+// A reportingChain is a rig in which every cluster has an agent. Its methods take the names of clusters, separated by spaces.
+type reportingChain struct {
+	*rig
+	watchlists  health.Cache
+	connections map[string]*clusters.Connection
+	reports     int
+}
+
+// settled is a time after which a cluster no longer counts as having just connected.
+const settled = 4*time.Minute + time.Second
+
+// newReportingChain returns a healthy chain, whose agents have reported their pods and a refused call.
+func newReportingChain(t testing.TB, shops int) *reportingChain {
+	store := fleettest.Shops(t, fleettest.Chain{Shops: shops, HasGateways: true, ReportsFailedCalls: true})
+	c := &reportingChain{rig: newRigOf(t, store), connections: map[string]*clusters.Connection{}}
+	c.later = settled
+	c.newStates()
+	refused := received("local-5", "local-12", intent.FailureDenied)
+	refused.IsPersistent = false
+	all := "dc-0 dc-1 " + shopNames(shops)
+	c.reconnect(all)
+	c.fail(all, refused)
+	return c
+}
+
+func (c *reportingChain) reconnect(names string) {
+	for name := range strings.FieldsSeq(names) {
+		cluster := intent.ClusterPath("edge", name)
+		connection, summary := c.connect(cluster, clusters.AgentProtocol), c.observer.Snapshots.Summary(cluster)
+		for _, t := range resource.XDSTypes {
+			version, _ := summary.XDSVersion(t.ID)
+			connection.Sent(t.GroupKind(), version, summary.Revision)
+			connection.Acknowledged(t.GroupKind(), version)
+		}
+		c.tracker.RecordReport(cluster, summary.XDSHash(), summary.Revision, &intent.AgentReport{})
+		c.connections[name] = connection
+	}
+}
+
+func (c *reportingChain) disconnect(names string) {
+	for name := range strings.FieldsSeq(names) {
+		c.connections[name].Close()
+	}
+}
+
+// fail reports the facts of clusters in which nothing is wrong but calls.
+func (c *reportingChain) fail(names string, calls ...intent.FailedCallFacts) {
+	c.reports++
+	for name := range strings.FieldsSeq(names) {
+		cluster := intent.ClusterPath("edge", name)
+		record := c.State().Get(cluster).ClusterSpec()
+		k := &intent.KubernetesFacts{
+			Istiods: []intent.IstiodFacts{{Namespace: "istio-system", Revision: "default", ClusterDomain: "cluster.local"}},
+			Roots:   []string{"root"}, Network: record.NetworkName(), Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
+		}
+		for _, w := range c.watchlists.Watchlist(c.State(), cluster).Workloads {
+			service := &intent.ServiceFacts{Ports: []intent.PortFacts{{Port: 8080, TargetPorts: []int{8080}, Protocol: "HTTP"}}}
+			if w.IsGateway {
+				service = &intent.ServiceFacts{Addresses: record.Gateways[0].Addresses, Ports: []intent.PortFacts{{Port: 15443}}}
+			}
+			pod := intent.PodFacts{ServiceAccount: strings.TrimPrefix(w.Selector, "app="), DataPlane: v1.Sidecar, DNSCapture: true}
+			k.Workloads = append(k.Workloads, intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{pod}, Service: service})
+		}
+		c.tracker.RecordFacts(cluster, fmt.Sprint("digest-", c.reports), &intent.ClusterFacts{
+			Kubernetes: k, ReceivesFailedCalls: true, FailedCalls: calls,
+			Meshes: []intent.MeshFacts{{Release: "1.31.0", HasXDSSource: true, TrustDomain: record.TrustDomain, RootNamespace: "istio-system", DNSCapture: true}},
+		})
+	}
+	c.store(c.tracker.TakeAcknowledgments()...)
 }

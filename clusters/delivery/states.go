@@ -67,8 +67,7 @@ func (s *States) SilentMembers() []string { return s.observation.silent }
 
 // Cluster returns the status of a cluster, without its connections, problems and warnings.
 func (s *States) Cluster(cluster intent.Path) response.ClusterStatus {
-	status, _ := s.observation.briefStatus(cluster, s.stored.isBuilt, s.failures)
-	return status
+	return s.observation.briefStatus(cluster, s.stored.isBuilt, s.failures).ClusterStatus
 }
 
 // Intent summarizes the result of [Observer.Intent] for the stored intent p, as the number of clusters in each

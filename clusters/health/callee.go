@@ -80,10 +80,8 @@ func (n *needs) declaredCallees(st *state.State) (out []*callee) {
 				}
 			}
 		}
-		for o := range st.List(intent.KindExternalService, a.name.group) {
-			if o.ExternalServiceSpec().App == a.name.name {
-				addCaller(o, o.Path, st.Namespace(o.Path), st.AppLabels(a.name.group, a.name.name))
-			}
+		for _, o := range a.externalServices {
+			addCaller(o, o.Path, st.Namespace(o.Path), st.AppLabels(a.name.group, a.name.name))
 		}
 	}
 	return slices.DeleteFunc(out, func(c *callee) bool { return isAmbient[c.Path] })

@@ -39,7 +39,9 @@ type failedCall struct {
 	servers   []intent.Path // the other clusters that an outgoing call may go to
 	byAddress bool          // a sidecar sent the call in plaintext, as it does for a call to a pod's address
 
-	isFromClient bool // an incoming call is from a declared client, whether or not its rules allow the call
+	isFromClient    bool        // an incoming call is from a declared client, whether or not its rules allow the call
+	isToInstance    bool        // an outgoing call uses a per-cluster name
+	externalService intent.Path // the intent that declares an outgoing call to a host outside the mesh; "" if none
 
 	// These fields are set only in a Report.
 	level    response.Level
@@ -134,7 +136,7 @@ func (e *checks) matchAtIngress(st *state.State, c *failedCall) {
 	}
 }
 
-// matchOutgoing finds the client intent of the app a that declares c.
+// matchOutgoing finds the client or the external service of the app a that declares c.
 func (e *checks) matchOutgoing(st *state.State, c *failedCall, a *app) {
 	for _, out := range a.outgoing {
 		for _, client := range out.clients {
@@ -149,11 +151,17 @@ func (e *checks) matchOutgoing(st *state.State, c *failedCall, a *app) {
 			}
 			c.port = c.Port
 			c.allowedBy = client
+			c.isToInstance = instance != ""
 			c.servers = withInstance(out.visibility.ServersFor(e.cluster), instance)
 			if len(c.servers) == 0 { // the scope or the placements rule the call out
 				c.allowedBy = ""
 			}
 			return
+		}
+	}
+	for _, o := range a.externalServices {
+		if spec := o.ExternalServiceSpec(); coversHost(spec.ExternalServiceName, c.hostIn(st)) && spec.Port == c.Port {
+			c.externalService = o.Path
 		}
 	}
 }
@@ -553,11 +561,12 @@ func (c *failedCall) describeProblem() (problem, fix string) {
 }
 
 // FailedCalls returns the calls that the cluster's proxies have reported, the worst first, and then the latest
-// first. It includes an app's records only if canSee allows its group, and a gateway's only if canSee allows "".
+// first. It includes the records of an app, and those of an ingress gateway's calls to it, only if canSee allows its group.
+// It includes a gateway's other records only if canSee allows "".
 func (r *Report) FailedCalls(canSee func(intent.Path) bool) []response.FailedCall {
 	var out []response.FailedCall
 	for _, c := range r.calls {
-		if !canSee(c.reporterApp.group) {
+		if !canSee(cmp.Or(c.reporter, &workload{}).group) {
 			continue
 		}
 		message, fix := c.describe()

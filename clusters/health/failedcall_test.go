@@ -213,6 +213,24 @@ func TestFailedCallsOfAnotherProject(t *testing.T) {
 	}
 }
 
+// TestRecordsOfIngress checks that a team sees the ingress's failed calls to its service, which can page it, and no others.
+func TestRecordsOfIngress(t *testing.T) {
+	m, cluster := newStore(t, func(i *intents) {
+		i.server.Gateways = append(i.server.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: i.server.Gateways[0].Addresses})
+		i.service.ExternalSupport, i.service.ExternalName = true, "shop.example"
+	}), fleettest.ClusterPath(0)
+	gateway, facts := intent.Pods{Namespace: "istio-system", Selector: "istio=ingressgateway"}, healthyFacts(m.State(), cluster)
+	for _, host := range []string{"svc0.shop.svc.cluster.local", "vault.bank.svc.cluster.local"} {
+		facts.FailedCalls = append(facts.FailedCalls, persistent(intent.FailedCallKey{Reporter: gateway, Reason: "Timeout", Host: host, Port: 8080})...)
+	}
+	acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
+
+	calls := reportOf(m.State(), cluster).FailedCalls(func(p intent.Path) bool { return p.IsWithin("/v2/projects/p") })
+	if len(calls) != 1 || calls[0].Message != "Calls from the ingress gateway to p/in0:8080 time out." {
+		t.Errorf("the team sees %+v", calls)
+	}
+}
+
 // TestAgeOfFailedCalls checks the findings about a call that fails under two names. Their times must not keep clusters
 // from being grouped.
 func TestAgeOfFailedCalls(t *testing.T) {

@@ -66,6 +66,7 @@ type app struct {
 	name               appName
 	workloads          []*workload
 	incoming, outgoing []*call
+	externalServices   []*intent.Object
 	viaGateway         map[v1.GatewayRole][]intent.Path // the intents that need an ingress or an egress gateway
 	called             map[serviceKey]intent.Path       // a client intent for each service that the app calls
 	scopes             []v1.Scope                       // of all calls, without duplicates
@@ -333,6 +334,7 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 		if a == nil {
 			continue
 		}
+		a.externalServices = append(a.externalServices, o)
 		if spec.EgressGateway {
 			a.viaGateway[v1.Egress] = append(a.viaGateway[v1.Egress], o.Path)
 		}

@@ -116,3 +116,19 @@ func TestExpiredCertificateInIntent(t *testing.T) {
 		t.Errorf("after the deletion, the status is\n%s", status)
 	}
 }
+
+// TestStatusOfBrokenHub checks that each kind of status is still printed, with the reason not to trust it.
+func TestStatusOfBrokenHub(t *testing.T) {
+	const (
+		silent  = `"silentMembers":["hub-1:9019"],"message":"printed"`
+		warning = "warning: node hub-1:9019 is not responding, so clusters that are connected to it may appear disconnected\n"
+	)
+	for body, want := range map[string]int{"{" + silent + "}": 0, "{" + silent + `,"cutOff":"no contact with a leader since noon"}`: cli.ExitUnreachable} {
+		for _, args := range [][]string{{}, {"-o", "json"}, {"/v2/clusters/a"}, {"/v2/projects/p/groups/g/services/s"}} {
+			r := meshwright("", nil, append([]string{"status", "--server", startServer(t, 200, "application/json", body)}, args...)...)
+			if r.Code != want || r.Stdout == "" || !strings.HasPrefix(r.Stderr, warning) || strings.Contains(r.Stderr, "since noon") != (want != 0) {
+				t.Errorf("status %q of %s: %+v", args, body, r)
+			}
+		}
+	}
+}

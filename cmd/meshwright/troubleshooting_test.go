@@ -44,6 +44,9 @@ var symptoms = []symptom{
 	{section: "A cluster is `Unverified`", row: "the agent only relays xDS", provokedBy: "test/kubernetes TestAgent"},
 	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "clusters/delivery TestClusterStates"},
 
+	{section: "A service is failing", provokedBy: "test/traffic TestPager"},
+	{section: "Outages raise no alert", provokedBy: "cmd/meshwright/node TestNamedSeriesRequireRole"},
+
 	{section: "A cluster is `Degraded`", provokedBy: "test/pods TestPods"},
 	{section: "A cluster is `Degraded`", row: "`Facts`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`DuplicateAgent`", provokedBy: "clusters/delivery TestDuplicateAgent"},

@@ -25,7 +25,7 @@ tests:
       - { series: 'meshwright_fleet_disconnected_clusters{job="meshwright", instance="a", longer_than="1h"}', values: 0x60 }
       - { series: 'meshwright_fleet_longest_lag_seconds{job="meshwright", instance="a"}', values: 20x60 }
       - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="InSync"}', values: 95x60 }
-      - { series: 'meshwright_fleet_cluster_health{job="meshwright", instance="a", state="Unknown"}', values: 95x60 }
+      - { series: 'meshwright_health_omitted{job="meshwright", instance="a", kind="errors"}', values: 0x60 }
       - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified", reason="NoEvidence"}', values: 0x10 1x5 0x45 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="nack"}', values: 2x60 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="ack"}', values: 0+10x60 }
@@ -69,7 +69,7 @@ tests:
       - { series: 'meshwright_fleet_disconnected_clusters{job="meshwright", instance="a", longer_than="1h"}', values: 3x60 }
       - { series: 'meshwright_fleet_longest_lag_seconds{job="meshwright", instance="a"}', values: 0+60x60 }
       - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified", reason="NoEvidence"}', values: 2x60 }
-      - { series: 'meshwright_fleet_cluster_health{job="meshwright", instance="a", state="Degraded"}', values: 2x60 }
+      - { series: 'meshwright_health_errors{job="meshwright", instance="a", cluster="dc", check="Gateway"}', values: 1x60 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="nack"}', values: 0x45 1x15 }
       - { series: 'meshwright_xds_waiting_streams{job="meshwright", instance="a"}', values: 1x60 }
       - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Failed"}', values: 2x60 }
@@ -113,6 +113,7 @@ tests:
           - { labels: '{alertname="MeshwrightOrchestratorNotTold"}', value: 1 }
           - { labels: '{alertname="MeshwrightOtherStore"}', value: 1 }
           - { labels: '{alertname="MeshwrightRESTErrors"}', value: 1 }
+          - { labels: '{alertname="MeshwrightScrapeLacksRole"}', value: 1 }
           - { labels: '{alertname="MeshwrightUnknownCluster"}', value: 1 }
           - { labels: '{alertname="MeshwrightUpdatesPaused"}', value: 1 }
     alert_rule_test:
@@ -203,6 +204,7 @@ tests:
     interval: 1m
     input_series:
       - { series: 'meshwright_raftstore_ready{instance="a"}', values: 1x140 }
+      - { series: 'meshwright_health_omitted{instance="a", kind="errors"}', values: 0x140 }
       - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Connected"}', values: 4x119 3x20 }
       - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Disconnected"}', values: 1x119 2x20 }
       - { series: 'meshwright_fleet_disconnected_clusters{instance="a", longer_than="5m"}', values: 0x4 1x119 2x15 }
@@ -213,10 +215,10 @@ tests:
         eval_time: 90m
         exp_samples:
           - { labels: 'ALERTS{alertname="MeshwrightClusterDisconnected", alertstate="firing", longer_than="1h", severity="warning"}', value: 1 }
-      - expr: ALERTS{severity="critical"}
+      - expr: ALERTS{alertname!="MeshwrightClusterDisconnected"}
         eval_time: 135m
         exp_samples:
-          - { labels: 'ALERTS{alertname="MeshwrightManyClustersDisconnected", alertstate="firing", severity="critical"}', value: 1 }
+          - { labels: 'ALERTS{alertname="MeshwrightManyClustersDisconnected", alertstate="firing", severity="warning"}', value: 1 }
 
   - name: a rollout pauses itself, and another is rolled back, while the leader is replaced
     interval: 1m
@@ -235,3 +237,58 @@ tests:
         exp_samples:
           - { labels: '{alertname="MeshwrightRolloutPaused", alertstate="firing", severity="critical"}', value: 20 }
           - { labels: '{alertname="MeshwrightRolloutFailed", alertstate="firing", severity="warning"}', value: 30 }
+
+  - name: all clusters are disconnected, and the leader changes
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Connected"}', values: 0x19 stale }
+      - { series: 'meshwright_fleet_disconnected_clusters{instance="a", longer_than="5m"}', values: 0x4 15x14 stale }
+      - { series: 'meshwright_fleet_clusters{instance="b", connectivity="Connected"}', values: _x22 0x20 }
+      - { series: 'meshwright_fleet_disconnected_clusters{instance="b", longer_than="5m"}', values: _x22 15x20 }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname=~".*Disconnected", severity="critical", alertstate="firing"}[1h])
+        eval_time: 39m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightAllClustersDisconnected", alertstate="firing", severity="critical"}', value: 30 }
+
+  - name: an outage of 30 minutes, with an election during the wait, a restart while the alert fires, and a second outage
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_health_service_outage{instance="a", project="shop", service="shop/prod/db"}', values: 1x1 stale }
+      - { series: 'meshwright_health_service_outage{instance="b", project="shop", service="shop/prod/db"}', values: _x4 1x7 stale _x3 1x13 0 stale }
+      - { series: 'meshwright_health_service_outage{instance="b", project="bank", service="bank/prod/pay"}', values: _x20 1x39 }
+    promql_expr_test:
+      - { expr: 'ALERTS{project!=""}', eval_time: 4m, exp_samples: [] }
+      # The first alert fires without a break from minute 7, since the election only delays it, until ten minutes after the end.
+      - expr: count_over_time(ALERTS{project!=""}[1h])
+        eval_time: 59m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightServiceOutage", alertstate="firing", project="shop", service="shop/prod/db", severity="critical"}', value: 33 }
+          - { labels: '{alertname="MeshwrightServiceOutage", alertstate="firing", project="bank", service="bank/prod/pay", severity="critical"}', value: 35 }
+
+  - name: brief outages raise nothing, and what a lone shop or a center reports all night only warns
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_health_service_outage{instance="a", project="shop", service="shop/prod/db"}', values: 1x4 stale _x20 1 stale _x7 1 stale }
+      - { series: 'meshwright_health_service_outage{instance="a", project="shop", service="shop/prod/till"}', values: 0x59 }
+      - { series: 'meshwright_health_service_failing_ratio{instance="a", project="shop", service="shop/prod/till", side="callers", class="outage"}', values: 1x59 }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{project!=""}[1h])
+        eval_time: 59m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightServiceFailing", alertstate="firing", project="shop", service="shop/prod/till", severity="warning"}', value: 50 }
+
+  - name: one shop is degraded, and then so many that errors are omitted
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_health_errors{instance="a", cluster="shop-1", project="shop", service="shop/prod/db", check="Pods"}', values: 1x6 stale }
+      - { series: 'meshwright_health_errors{instance="b", cluster="shop-1", project="shop", service="shop/prod/db", check="FailedCalls"}', values: _x9 1x50 }
+      - { series: 'meshwright_health_errors{instance="b", cluster="shop-2", check="Istiod"}', values: _x30 1x29 }
+      - { series: 'meshwright_health_omitted{instance="b", kind="errors"}', values: 0x29 28000x29 }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing", severity="warning"}[1h])
+        eval_time: 59m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightClusterDegraded", alertstate="firing", cluster="shop-1", project="shop", severity="warning"}', value: 48 }
+          - { labels: '{alertname="MeshwrightClusterDegraded", alertstate="firing", cluster="shop-2", severity="warning"}', value: 20 }
+          - { labels: '{alertname="MeshwrightHealthSeriesOmitted", alertstate="firing", kind="errors", severity="warning"}', value: 20 }

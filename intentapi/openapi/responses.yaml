@@ -1108,6 +1108,9 @@ ClusterStatus:
         type: string
       type: array
       description: Members that did not respond, so their clusters' status may be incomplete.
+    cutOff:
+      type: string
+      description: Set if the node can't reach a leader, with the time of its last contact. The node then accepts no writes or reports, so the whole status may be out of date.
     dnsNames:
       items:
         $ref: '#/components/schemas/DNSName'
@@ -1751,6 +1754,54 @@ FailedObject:
     - kind
     - name
   description: FailedObject is an object in a bundle that could not be applied.
+FailingClusters:
+  properties:
+    outage:
+      type: integer
+      description: The number of clusters in which the service can't be reached, or doesn't respond.
+    warning:
+      type: integer
+      description: The number of clusters with only other lasting failures, such as denied requests.
+    reporting:
+      type: integer
+      description: The number of clusters that report failed calls now, including the failing ones.
+  additionalProperties: false
+  type: object
+  required:
+    - outage
+    - warning
+    - reporting
+  description: FailingClusters counts the clusters at one end of a service's calls.
+FailingService:
+  properties:
+    service:
+      type: string
+      description: Project/group/service; the name of an external service starts with its kind.
+    project:
+      type: string
+      description: The project that has reported the failures, which may be a client's.
+    isOutage:
+      type: boolean
+      description: Whether calls have an outage in at least half of the callers' or the servers' clusters, which is worth a page.
+    callers:
+      $ref: '#/components/schemas/FailingClusters'
+      description: The clusters on which the project has placed a client.
+    servers:
+      $ref: '#/components/schemas/FailingClusters'
+      description: The clusters on which the project runs the service.
+    cluster:
+      type: string
+      description: A cluster whose diagnosis lists the failures, as provider/cluster.
+  additionalProperties: false
+  type: object
+  required:
+    - service
+    - project
+    - isOutage
+    - callers
+    - servers
+    - cluster
+  description: FailingService is a service whose calls keep failing, according to the proxies of one project.
 FailureEffect:
   type: string
   enum:
@@ -1929,6 +1980,9 @@ FleetEvent:
         type: string
       type: array
       description: Members that did not respond, so their clusters' status may be incomplete.
+    cutOff:
+      type: string
+      description: Set if the node can't reach a leader, with the time of its last contact. The node then accepts no writes or reports, so the whole status may be out of date.
   additionalProperties: false
   type: object
   required:
@@ -1967,6 +2021,14 @@ FleetStatus:
         type: string
       type: array
       description: Members that did not respond, so their clusters' status may be incomplete.
+    cutOff:
+      type: string
+      description: Set if the node can't reach a leader, with the time of its last contact. The node then accepts no writes or reports, so the whole status may be out of date.
+    failingServices:
+      items:
+        $ref: '#/components/schemas/FailingService'
+      type: array
+      description: 'The services whose calls keep failing in the projects that the caller may read: the outages first, and then by name.'
     rollouts:
       items:
         $ref: '#/components/schemas/Rollout'
@@ -2373,6 +2435,9 @@ IntentStatus:
         type: string
       type: array
       description: Members that did not respond, so their clusters' status may be incomplete.
+    cutOff:
+      type: string
+      description: Set if the node can't reach a leader, with the time of its last contact. The node then accepts no writes or reports, so the whole status may be out of date.
     dnsNames:
       items:
         $ref: '#/components/schemas/DNSName'

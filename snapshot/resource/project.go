@@ -18,22 +18,22 @@ func ProjectOf(annotations map[string]string) intent.Path {
 	return OwnerOf(annotations).Project()
 }
 
-// TakeTurns reorders failures round-robin by project if there are more than a report can list. This prevents
-// one project's failures from hiding another's.
-func TakeTurns[T any](failures []T, projectOf func(T) intent.Path) []T {
+// TakeTurns reorders failures round-robin by owner, such as a project, if there are more than a report can list. This
+// prevents one owner's failures from hiding another's.
+func TakeTurns[T any, K comparable](failures []T, ownerOf func(T) K) []T {
 	if len(failures) <= intent.MaxFailures {
 		return failures
 	}
 	var turns [][]T
-	counts := map[intent.Path]int{}
+	counts := map[K]int{}
 	for _, f := range failures {
-		project := projectOf(f)
-		turn := counts[project]
+		owner := ownerOf(f)
+		turn := counts[owner]
 		if turn == len(turns) {
 			turns = append(turns, nil)
 		}
 		turns[turn] = append(turns[turn], f)
-		counts[project] = turn + 1
+		counts[owner] = turn + 1
 	}
 	return slices.Concat(turns...)
 }

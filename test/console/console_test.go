@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -133,6 +134,39 @@ func TestNodeGoesAway(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// TestHubLosesMajority stops two of three nodes, and checks what the console and the command line say.
+func TestHubLosesMajority(t *testing.T) {
+	nodes := []*meshwright.Node{meshwright.New(t), meshwright.New(t), meshwright.New(t)}
+	for _, node := range nodes {
+		node.AddFlags("--bootstrap-expect", "3", "--join", nodes[0].RaftAddr()+","+nodes[1].RaftAddr()+","+nodes[2].RaftAddr())
+		node.Launch(t)
+	}
+	for _, node := range nodes {
+		node.WaitReady(t)
+	}
+	last := nodes[0]
+	last.Run(t, "", "apply", "-f", "../../deploy/example/fleet.yaml")
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(last.URL())
+
+	nodes[1].Kill()
+	p.see(nodes[1].RaftAddr() + " is not responding")
+	if out := last.Run(t, "", "admin", "members"); !regexp.MustCompile(`unreachable +- +- `).MatchString(out) {
+		t.Errorf("the members are:\n%s", out)
+	}
+
+	nodes[2].Kill()
+	p.see("This node has had no contact with a leader since")
+	p.checkAccessibility("a node that is cut off")
+	for command, want := range map[string]string{"status": "of 2 clusters in sync", "delete client catalog/frontend": "nothing was changed"} {
+		out, err := last.TryRun(t, "", strings.Fields(command)...)
+		printed := fmt.Sprint(out, err) // the error holds the standard error
+		if err == nil || !strings.Contains(printed, want) || !strings.Contains(printed, "a majority of the hub's members must be running") {
+			t.Errorf("%s prints:\n%s", command, printed)
+		}
+	}
 }
 
 // TestRoles signs in as callers with different roles.

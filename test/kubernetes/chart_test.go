@@ -1,13 +1,16 @@
 package kubernetes
 
 import (
+	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
@@ -134,5 +137,41 @@ func TestCharts(t *testing.T) {
 	slices.Sort(got)
 	if diff := cmp.Diff(strings.Fields(chartInstallations["meshwright"][0].want), got); diff != "" {
 		t.Errorf("objects of the Kustomize base (-want +got):\n%s", diff)
+	}
+}
+
+// TestAlertOverrides checks that the values change only the alerts that they name.
+func TestAlertOverrides(t *testing.T) {
+	t.Parallel()
+	type rule struct {
+		Alert, Expr string
+		Labels      map[string]string
+	}
+	type ruleFile struct{ Groups []struct{ Rules []rule } }
+	for _, chart := range []string{"meshwright", "meshwright-agent"} {
+		render := func(alerts string) ([]byte, error) {
+			return exec.Command("helm", "template", deployFile(t, "helm/"+chart), "--show-only", "templates/prometheusrule.yaml",
+				"--values", testfile.Temp(t, chartInstallations[chart][0].values),
+				"--values", testfile.Temp(t, "prometheusRule: {enabled: true, alerts: {"+alerts+"}}")).CombinedOutput()
+		}
+		if out, err := render("Mistyped: {enabled: false}"); err == nil || !strings.Contains(string(out), "unknown alert Mistyped") {
+			t.Errorf("%s accepts an unknown alert: %s", chart, out)
+		}
+
+		var want ruleFile
+		if err := yaml.Unmarshal([]byte(testfile.Read(t, deployFile(t, "helm/"+chart+"/rules.yaml"))), &want); err != nil {
+			t.Fatal(err)
+		}
+		rules := want.Groups[0].Rules
+		out, err := render(rules[0].Alert + ": {enabled: false}, " + rules[1].Alert + ": {severity: info}")
+		rules[1].Labels["severity"] = "info"
+		want.Groups[0].Rules = rules[1:]
+		var got struct{ Spec ruleFile }
+		if err := errors.Join(err, yaml.Unmarshal(out, &got)); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		if diff := cmp.Diff(want, got.Spec); diff != "" {
+			t.Errorf("the rules of %s (-want +got):\n%s", chart, diff)
+		}
 	}
 }

@@ -12,6 +12,7 @@ const scrapeTemplate = `{{$endpoint := index .spec.endpoints 0}}{{$tls := $endpo
 scrape_configs:
 - job_name: hub
   scrape_interval: 2s
+  honor_labels: {{$endpoint.honorLabels}}
   scheme: {{$endpoint.scheme}}
   tls_config:
     server_name: {{$tls.serverName}}

@@ -59,15 +59,16 @@ func newIssue(conn *cli.Connection) *cobra.Command {
 		SuggestFor: []string{"user", "cert", "certificate"},
 		Short:      "Issue a client certificate for a colleague, a pipeline or Prometheus",
 		Long:       issueLong,
-		Example:    "  meshwright admin issue hub alice --role editor --project shop\n  meshwright admin issue hub prometheus",
-		Args:       cobra.ExactArgs(2),
+		Example: "  meshwright admin issue hub alice --role editor --project shop\n" +
+			"  meshwright admin issue hub prometheus --role viewer --project '*'",
+		Args: cobra.ExactArgs(2),
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			return i.run(cmd, c, args[0], args[1])
 		}),
 	}
 	flags := cmd.Flags()
 	flags.StringVar((*string)(&i.role.Role), "role", "",
-		"The `role` to grant: viewer, editor, installer, cluster or admin. Reading the metrics needs no role.")
+		"The `role` to grant: viewer, editor, installer, cluster or admin.")
 	flags.StringVar(&i.role.Project, "project", "", "The `project` of a viewer or an editor, or * for all projects.")
 	flags.StringVar(&i.role.Cluster, "cluster", "", "The `cluster` of the roles installer and cluster.")
 	flags.StringVarP(&i.output, "output", "o", "", "The `directory` to write. Defaults to NAME.")

@@ -87,8 +87,10 @@ func writeMembers(w io.Writer, members []intent.Member) {
 	for _, m := range members {
 		state := "ready"
 		key := cmp.Or(m.EncryptionKey, "none")
+		var revision, lag any = m.Revision, m.Lag
 		switch {
 		case !m.Reachable:
+			revision, lag = nil, nil
 			state = "unreachable"
 			key = "unknown"
 		case m.NotReady != "":
@@ -96,7 +98,7 @@ func writeMembers(w io.Writer, members []intent.Member) {
 		case m.Leader:
 			state = "leader"
 		}
-		row := []any{m.Address, m.Role, state, m.Revision, m.Lag, m.ID, key}
+		row := []any{m.Address, m.Role, state, revision, lag, m.ID, key}
 		cli.WriteRow(w, row[:len(header)]...)
 	}
 }

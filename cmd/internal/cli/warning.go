@@ -46,3 +46,10 @@ func printWarnings(stderr io.Writer, warnings []warning.Warning, f Format) {
 		Warn(stderr, alike[0].WithSubject(list).String())
 	}
 }
+
+// WarnOfSilentMembers prints a warning for each of the hub's members that did not respond.
+func WarnOfSilentMembers(stderr io.Writer, members []string) {
+	for _, member := range members {
+		Warn(stderr, "node "+member+" is not responding, so clusters that are connected to it may appear disconnected")
+	}
+}

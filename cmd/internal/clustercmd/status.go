@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -28,7 +29,9 @@ The status starts with the number of clusters in each state. If more than three 
 share a row, as in "300 clusters with tier=shop". A long table shows only its worst rows. Use -o wide to see all rows,
 the objects that are generated for an intent, and each resource type of a cluster.
 
-The fleet's status also lists the active rollouts that you may read. A rollout that the hub has paused needs attention.
+The fleet's status also lists the failing services and the active rollouts that you may read. A rollout that the hub has
+paused needs attention. If the hub's node can't reach a leader, the command prints what the node last knew,
+and exits with 3.
 
 For a cluster that is behind, the status shows the last acknowledged revision and the pending changes. For a deleted
 intent or project, it lists the clusters on which the intent or project is still in effect.
@@ -56,7 +59,10 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return cli.PrintValue(cmd.OutOrStdout(), f, status, writeRows)
+			if err := cli.PrintValue(cmd.OutOrStdout(), f, status, writeRows); err != nil {
+				return err
+			}
+			return checkHub(cmd.ErrOrStderr(), status.Hub())
 		}),
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.", cli.FormatWide)
@@ -64,9 +70,21 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 	return resolver.AddTo(cmd)
 }
 
+// A Status is the status of the fleet, of a cluster or of an intent.
+type Status interface{ Hub() response.HubStatus }
+
+// checkHub warns about the hub's members that are down. It returns an error if the status can't be trusted.
+func checkHub(stderr io.Writer, hub response.HubStatus) error {
+	cli.WarnOfSilentMembers(stderr, hub.SilentMembers)
+	if hub.CutOff != "" {
+		return &client.Problem{Problem: *problem.CutOff(hub.CutOff, "this status may be out of date, and nothing can be changed")}
+	}
+	return nil
+}
+
 // ReadStatus returns the status of the object at path, or of the fleet if path is "", and a function that
 // writes the status as tables in format f.
-func ReadStatus(ctx context.Context, c *client.Client, path intent.Path, f cli.Format) (status any, writeRows func(io.Writer), err error) {
+func ReadStatus(ctx context.Context, c *client.Client, path intent.Path, f cli.Format) (_ Status, writeRows func(io.Writer), err error) {
 	if path == "" {
 		s, err := c.FleetStatus(ctx)
 		return s, func(w io.Writer) { writeFleetStatus(w, &s, f) }, err
@@ -106,6 +124,7 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 		cli.WriteRow(w, "CONNECTED", "BEHIND", "NEED ATTENTION", "REVISION")
 		cli.WriteRow(w, c.Connected, c.Behind, c.NeedsAttention+len(paused), s.Revision)
 	}
+	writeFailingServices(w, s.FailingServices, f)
 	writeActiveRollouts(w, append(paused, others...), f)
 	if c.WaitingForIstiod > 0 {
 		fmt.Fprintf(w, "\nClusters whose agent is waiting for its first istiod: %d\n", c.WaitingForIstiod)
@@ -142,6 +161,32 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
 	cli.PrintGroupHint(w, s.ClusterGroups)
+}
+
+func writeFailingServices(w io.Writer, all []response.FailingService, f cli.Format) {
+	if len(all) == 0 {
+		return
+	}
+	share := func(c response.FailingClusters) string {
+		if c.Reporting == 0 {
+			return ""
+		}
+		return fmt.Sprintf("%d of %d", c.Outage+c.Warning, c.Reporting)
+	}
+	fmt.Fprintln(w)
+	cli.WriteRow(w, "FAILING SERVICE", "LEVEL", "REPORTED BY", "CALLING CLUSTERS", "SERVING CLUSTERS", "DETAILS")
+	for i, s := range all {
+		if i == maxClusterRows && f != cli.FormatWide {
+			fmt.Fprintf(w, "and %d more; to list them, use -o wide\n", len(all)-i)
+			break
+		}
+		level := "Warning"
+		if s.IsOutage {
+			level = "Outage"
+		}
+		cli.WriteRow(w, s.Service, level, s.Project, share(s.Callers), share(s.Servers),
+			"meshwright doctor "+intent.FormatClusters(s.Cluster))
+	}
 }
 
 // splitRollouts separates the rollouts that need attention from the others.

@@ -29,9 +29,7 @@ func readTable(cmd *cobra.Command, c *client.Client, kind intent.Kind, options c
 		keys[row.Path] = strings.ReplaceAll(string(row.Path), "/", " ")
 	}
 	slices.SortFunc(table.Rows, func(a, b response.Row) int { return natural.Compare(keys[a.Path], keys[b.Path]) })
-	for _, member := range table.SilentMembers {
-		cli.Warn(cmd.ErrOrStderr(), "node "+member+" is not responding, so clusters that are connected to it may appear disconnected")
-	}
+	cli.WarnOfSilentMembers(cmd.ErrOrStderr(), table.SilentMembers)
 	return table, nil
 }
 

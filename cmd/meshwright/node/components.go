@@ -66,6 +66,10 @@ func (n *Node) runComponents(ctx context.Context) error {
 	n.run(ctx, "snapshot", n.snapshots.Run)
 	n.run(ctx, "xds", n.xds.Run)
 	n.run(ctx, "acknowledgments", n.recordAcknowledgments)
+	n.runWhileLeader(ctx, "health", func(ctx context.Context) error {
+		n.delivery.LogErrors(ctx, n.store, n.componentLogger("health"))
+		return nil
+	})
 	n.runWhileLeader(ctx, "dnsupdate", n.dns.Run)
 	n.runWhileLeader(ctx, "generators", n.generators.Run)
 	n.runWhileLeader(ctx, "jwks", n.newJWKSUpdater().Run)

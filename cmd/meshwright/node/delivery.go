@@ -20,7 +20,8 @@ func (n *Node) newTracker(context.Context) error {
 
 func (n *Node) newDelivery(context.Context) error {
 	n.delivery = &delivery.Observer{
-		Snapshots: n.snapshots, Tracker: n.tracker, OtherMembers: n, Generators: n, Now: time.Now, BuildTimeout: 10 * time.Second,
+		Snapshots: n.snapshots, Tracker: n.tracker, OtherMembers: n, Generators: n, CutOff: n.store.CutOff,
+		Now: time.Now, BuildTimeout: 10 * time.Second,
 	}
 	n.expiry.Watch(expiry.InStore(n.store.State))
 	n.expiry.Watch(func() []expiry.Deadline {

@@ -1,6 +1,10 @@
 package node
 
 import (
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"fmt"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -9,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -56,10 +61,37 @@ func TestMetrics(t *testing.T) {
 	if status, _ := call(t, n, "GET", "/metrics", ""); status != http.StatusOK {
 		t.Errorf("GET /metrics: %d", status)
 	}
-	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/tasks/monitoring.md")
+	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/tasks/monitoring.md",
+		"meshwright_health_errors", "meshwright_health_service_outage", "meshwright_health_service_failing_ratio")
 }
 
 // TestMonitoringFiles checks the hub's alerts and dashboard.
 func TestMonitoringFiles(t *testing.T) {
 	metricstest.CheckFiles(t, startWithTraffic(t).registry, "../../../deploy/monitoring/*.*", "../../../docs/tasks/troubleshooting.md")
+}
+
+// TestNamedSeriesRequireRole changes the role of a scraper.
+func TestNamedSeriesRequireRole(t *testing.T) {
+	authority, c := accesstest.NewCA(t), testConfig(t)
+	c.RESTCert, c.RESTKey = authority.ServerFiles()
+	c.RESTClientCA, c.Admin = authority.CAFile, "root"
+	n := start(t, c)
+	send := func(user, method, path, body string) string {
+		pair := authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: user}})
+		transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: authority.Pool, Certificates: []tls.Certificate{pair}}}
+		r := process.MustSend(t, &http.Client{Transport: transport}, method, "https://"+n.RESTAddr()+path, body)
+		if r.Status >= 300 {
+			t.Fatalf("%s %s: %+v", method, path, r)
+		}
+		return r.Body
+	}
+	for i, project := range []string{"", "shop", "*"} {
+		if project != "" {
+			send("root", "PUT", fmt.Sprint("/v2/role-bindings/b", i), `{"spec":{"role":"viewer","project":"`+project+`","subjects":[{"user":"prometheus"}]}}`)
+		}
+		page := send("prometheus", "GET", "/metrics", "")
+		if !strings.Contains(page, "meshwright_fleet_clusters") || strings.Contains(page, "meshwright_health_") != (project == "*") {
+			t.Errorf("a viewer of the project %q receives:\n%s", project, page)
+		}
+	}
 }

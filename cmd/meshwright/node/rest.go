@@ -11,8 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus/promhttp"
-
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/console"
 	"github.com/meshwright/meshwright/internal/access"
@@ -115,7 +113,7 @@ func (n *Node) newAPI() (*intentapi.API, error) {
 	c.Member = n.store.Address()
 	c.Orchestrators = n.reporter.Reports
 	c.DNSNames = n.dns
-	c.Metrics = promhttp.HandlerFor(n.registry, promhttp.HandlerOpts{})
+	c.Metrics = n.registry
 	c.Logger = n.componentLogger("intentapi")
 	c.LogLevel = n.logLevel
 	c.Registerer = n.registry

@@ -50,6 +50,8 @@ serviceMonitor:
 prometheusRule:
   enabled: false
   labels: {}
+  # Changes to single alerts, by name: `enabled: false` removes an alert, and `severity` replaces its severity.
+  alerts: {}
 
 # Additional agent settings, keyed by flag name (see `meshwright agent --help`). They override the
 # settings that the chart generates.

@@ -1,6 +1,6 @@
 # Prometheus alerts for the hub. Each alert links to its troubleshooting section. The tests are in
 # rules_test.yaml; run them with `make test-alerts`. Where several nodes export the same value, `without
-# (instance, pod)` merges their alerts into one.
+# (instance, pod)` merges their alerts into one. Where only the leader exports a value, keep_firing_for outlasts an election.
 groups:
   # The nodes and their store.
   - name: meshwright-nodes
@@ -76,12 +76,67 @@ groups:
           summary: "{{ $value }} orchestrators have not been notified that {{ $labels.instance }} is ready."
           description: "The node keeps retrying. Generation and delivery are not affected."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-orchestrator-has-not-received-a-nodes-event
+  # What is broken, by name. Three rules wait by counting the half minutes in which the fault was seen, because `for` would
+  # start over after each election or missed scrape.
+  - name: meshwright-health
+    rules:
+      - alert: MeshwrightServiceOutage
+        expr: |
+          max without (instance, pod) (meshwright_health_service_outage) == 1
+            and count_over_time((max without (instance, pod) (meshwright_health_service_outage) == 1)[10m:30s]) > 10
+        keep_firing_for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "Calls to {{ $labels.service }} are failing in at least half of the clusters that make or serve them."
+          description: "Run `meshwright status` to see the service's clusters, and `meshwright doctor` for one of them to see the cause."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-service-is-failing
+      - alert: MeshwrightServiceFailing
+        expr: |
+          max without (instance, pod) (meshwright_health_service_outage) == 0
+            and count_over_time((max without (instance, pod) (meshwright_health_service_outage) == 0)[20m:30s]) > 20
+        keep_firing_for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Some calls to {{ $labels.service }} keep failing."
+          description: "Run `meshwright status` to see the service's clusters, and `meshwright doctor` for one of them to see the cause."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-service-is-failing
+      - alert: MeshwrightClusterDegraded
+        expr: |
+          max without (instance, pod, service, check) (meshwright_health_errors)
+            and count_over_time(max without (instance, pod, service, check) (meshwright_health_errors)[20m:30s]) > 20
+        keep_firing_for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has calls that fail or bypass a policy, or has a second agent."
+          description: "Run `meshwright doctor {{ $labels.cluster }}` to see the causes and how to fix them."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
+      - alert: MeshwrightHealthSeriesOmitted
+        expr: max without (instance, pod) (meshwright_health_omitted) > 0
+        for: 10m
+        keep_firing_for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} {{ $labels.kind }} exceed the limits of the metrics, and may raise no alert of their own."
+          description: "Run `meshwright status -o wide` to list the degraded clusters and the failing services."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#outages-raise-no-alert
+      - alert: MeshwrightScrapeLacksRole
+        expr: |
+          max without (instance, pod, connectivity) (meshwright_fleet_clusters)
+            unless max without (instance, pod, kind) (meshwright_health_omitted)
+        for: 5m
+        keep_firing_for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Prometheus may not see which services and clusters are failing, so they raise no alert."
+          description: "Give the credential that Prometheus uses the role viewer for all projects."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#outages-raise-no-alert
   # Delivery to the clusters.
   - name: meshwright-clusters
     rules:
       - alert: MeshwrightClusterBehind
         expr: max without (instance, pod) (meshwright_fleet_longest_lag_seconds) > 300
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: "A connected cluster has not acknowledged its configuration for {{ $value | humanizeDuration }}."
@@ -90,22 +145,16 @@ groups:
       - alert: MeshwrightClusterUnverified
         expr: max without (instance, pod) (sum without (state, reason) (meshwright_fleet_cluster_states{reason=~"NoEvidence|WaitingForIstiod"})) > 0
         for: 10m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: "Meshwright cannot verify that the configuration is in effect in {{ $value }} clusters."
           description: "No istiod is connected to the agent, the agent cannot query istiod, or no installer has reported. Run `meshwright status` to list the clusters and the reasons."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-unverified
-      - alert: MeshwrightClusterDegraded
-        expr: max without (instance, pod) (meshwright_fleet_cluster_health{state="Degraded"}) > 0
-        for: 10m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $value }} clusters have calls that fail or bypass a policy, or have a second agent."
-          description: "Run `meshwright status` to list the clusters, and `meshwright doctor` to see the causes and how to fix them."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
       - alert: MeshwrightClusterDisconnected
         expr: max without (instance, pod) (meshwright_fleet_disconnected_clusters{longer_than="1h"}) > 0
         for: 5m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} clusters have been disconnected for more than an hour."
@@ -117,10 +166,22 @@ groups:
           max without (instance, pod, longer_than) (meshwright_fleet_disconnected_clusters{longer_than="5m"} > 1)
             / sum without (instance, pod, connectivity) (meshwright_fleet_clusters) > 0.1
         for: 5m
-        labels: { severity: critical }
+        keep_firing_for: 5m
+        labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanizePercentage }} of all clusters are disconnected."
-          description: "When this many clusters disconnect at once, the likely cause is the hub's network, DNS name or certificate rather than the clusters."
+          description: "Unless these clusters were switched off, look for a common cause, such as a network link."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-offline
+      - alert: MeshwrightAllClustersDisconnected
+        expr: |
+          max without (instance, pod, longer_than) (meshwright_fleet_disconnected_clusters{longer_than="5m"} > 0)
+            unless max without (instance, pod, connectivity) (meshwright_fleet_clusters{connectivity="Connected"} > 0)
+        for: 5m
+        keep_firing_for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "No cluster is connected to the hub."
+          description: "The likely cause is the hub's network, DNS name or certificate. Meanwhile, no outage in a cluster raises an alert."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-offline
       - alert: MeshwrightConfigurationRejected
         expr: sum without (instance, pod) (increase(meshwright_xds_acks_total{result="nack"}[15m])) > 0
@@ -132,6 +193,7 @@ groups:
       - alert: MeshwrightInstallerFails
         expr: max without (instance, pod) (meshwright_fleet_installers{state="Failed"}) > 0
         for: 15m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The agent or installer is failing to apply some objects in {{ $value }} clusters."
@@ -140,6 +202,7 @@ groups:
       - alert: MeshwrightObjectsNotUsed
         expr: max without (instance, pod) (meshwright_fleet_unused_objects) > 0
         for: 15m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: "Across the fleet, istiod is not using {{ $value }} objects as they were sent."
@@ -148,6 +211,7 @@ groups:
       - alert: MeshwrightUpdatesPaused
         expr: max without (instance, pod) (meshwright_fleet_paused_clusters) > 0
         for: 1m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The agent has paused updates in {{ $value }} clusters."
@@ -178,6 +242,7 @@ groups:
       - alert: MeshwrightDNSNotPublished
         expr: sum without (instance, pod, state) (meshwright_dnsupdate_names{state!="published"}) > 0
         for: 15m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} names in DNS zone {{ $labels.zone }} are out of date."
@@ -186,6 +251,7 @@ groups:
       - alert: MeshwrightGeneratorFails
         expr: max without (instance, pod) (meshwright_generator_failing_clusters) > 0
         for: 15m
+        keep_firing_for: 5m
         labels: { severity: warning }
         annotations:
           summary: "External generator {{ $labels.generator }} is not returning a valid response for {{ $value }} clusters."

@@ -114,6 +114,8 @@ serviceMonitor:
 prometheusRule:
   enabled: false
   labels: {}
+  # Changes to single alerts, by name: `enabled: false` removes an alert, and `severity` replaces its severity.
+  alerts: {}
 
 # Additional environment variables, in the format of a container's `env` field.
 env: []

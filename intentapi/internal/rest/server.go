@@ -9,6 +9,7 @@ package rest
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"sync/atomic"
 	"time"
@@ -96,7 +97,7 @@ func (s *Server) Serve(route Route, handler Handler) gin.HandlerFunc {
 		r.Context, endSpan = s.startSpan(c.Request, route.Template)
 		resp, err := r.handle(handler)
 		if err != nil {
-			resp = r.problemResponse(problem.From(err))
+			resp = r.problemResponse(s.problemOf(err))
 		}
 		if streamErr := r.writeResponse(resp); err == nil {
 			err = streamErr
@@ -105,6 +106,16 @@ func (s *Server) Serve(route Route, handler Handler) gin.HandlerFunc {
 		s.countRequest(r, resp.Status, time.Since(start))
 		s.logRequest(r, resp.Status, time.Since(start), err)
 	}
+}
+
+// problemOf is like [problem.From], but doesn't merely advise a retry while the node has no leader.
+func (s *Server) problemOf(err error) *problem.Problem {
+	if errors.Is(err, intent.ErrUnavailable) && !errors.Is(err, intent.ErrDiskFull) {
+		if reason := s.Store.CutOff(); reason != nil {
+			return problem.CutOff(reason.Error(), "nothing was changed")
+		}
+	}
+	return problem.From(err)
 }
 
 // Call runs one step of the gRPC call that arrived as req. The caller must pass the same checks as for a
@@ -117,7 +128,7 @@ func (s *Server) Call(req *http.Request, route Route, project string, step func(
 	r.Context = ctx
 
 	if _, err := r.handle(func(r *Request) (*Response, error) { return nil, step(r) }); err != nil {
-		p := problem.From(err)
+		p := s.problemOf(err)
 		endSpan(p.Status, err)
 		s.logRequest(r, p.Status, time.Since(start), err)
 		return p

@@ -14,10 +14,11 @@ import (
 // and run central-0 to central-9. Each central app is called by the next central app and by the local app with
 // the same number.
 type Chain struct {
-	Shops           int
-	MoreServices    int  // services per shop in addition to LocalServices
-	HasGateways     bool // each shop has an east-west gateway; the data centers always have one
-	HasTrustDomains bool // each cluster has its own trust domain, such as shop-17.shops.example
+	Shops              int
+	MoreServices       int  // services per shop in addition to LocalServices
+	HasGateways        bool // each shop has an east-west gateway; the data centers always have one
+	HasTrustDomains    bool // each cluster has its own trust domain, such as shop-17.shops.example
+	ReportsFailedCalls bool
 }
 
 // The number of services and data centers in a chain.
@@ -116,6 +117,9 @@ func (c Chain) clusterSpec(path intent.Path, i int, domain, gatewayAddress strin
 		Network:     new(path.Name()),
 		Region:      regions[i%len(regions)],
 		Authorities: []string{path.Name() + ".edge.example"},
+	}
+	if c.ReportsFailedCalls {
+		spec.ReportFailedCalls = new(true)
 	}
 	if c.HasTrustDomains {
 		spec.TrustDomain = path.Name() + "." + domain

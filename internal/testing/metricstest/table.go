@@ -19,8 +19,8 @@ var generatedTable = regexp.MustCompile(`(?s)(<!-- The next table is generated: 
 
 // CheckTable checks that page contains a table of all metrics whose names start with prefix. With the -update
 // flag, it rewrites the table instead. It also checks that the metrics follow Prometheus conventions, as
-// `promtool check metrics` does.
-func CheckTable(t *testing.T, registry *prometheus.Registry, prefix, page string) {
+// `promtool check metrics` does. The metrics in rare need no series, because the page describes them elsewhere.
+func CheckTable(t *testing.T, registry *prometheus.Registry, prefix, page string, rare ...string) {
 	t.Helper()
 	problems, err := testutil.GatherAndLint(registry)
 	if err != nil {
@@ -34,11 +34,11 @@ func CheckTable(t *testing.T, registry *prometheus.Registry, prefix, page string
 	if found == nil {
 		t.Fatalf("%s lacks the comments around the table of metrics", page)
 	}
-	golden.Check(t, page, strings.Replace(content, found[0], found[1]+tableOf(t, registry, prefix)+found[3], 1))
+	golden.Check(t, page, strings.Replace(content, found[0], found[1]+tableOf(t, registry, prefix, rare)+found[3], 1))
 }
 
 // tableOf returns metrics as a Markdown table.
-func tableOf(t *testing.T, registry *prometheus.Registry, prefix string) string {
+func tableOf(t *testing.T, registry *prometheus.Registry, prefix string, rare []string) string {
 	t.Helper()
 	families, err := registry.Gather()
 	if err != nil {
@@ -46,7 +46,7 @@ func tableOf(t *testing.T, registry *prometheus.Registry, prefix string) string 
 	}
 	var table strings.Builder
 	table.WriteString("| metric | type | labels | meaning |\n|---|---|---|---|\n")
-	var names []string
+	names := slices.Clone(rare)
 	for _, f := range families {
 		names = append(names, f.GetName())
 		if !strings.HasPrefix(f.GetName(), prefix) {

@@ -1,6 +1,7 @@
 {{- if .Values.serviceMonitor.enabled }}
 {{- $name := include "meshwright.name" . }}
-{{- $endpoint := dict "port" "rest" "scheme" "https" }}
+{{- /* Without honorLabels, the Operator's label "service" would replace the name of a failing service. */}}
+{{- $endpoint := dict "port" "rest" "scheme" "https" "honorLabels" true }}
 {{- $secret := .Values.serviceMonitor.certificate }}
 {{- if and .Values.tls.certManager (not .Values.tls.server) (not .Values.tls.clients) }}
 {{- $secret = $secret | default (printf "%s-metrics" $name) }}
@@ -16,7 +17,7 @@
 {{- $tls := $endpoint.tlsConfig | default dict }}
 {{- $hasToken := or $endpoint.authorization $endpoint.oauth2 $endpoint.bearerTokenSecret $endpoint.bearerTokenFile }}
 {{- if not (or $tls.cert $tls.certFile $hasToken) }}
-{{- fail "Prometheus needs a credential: run `meshwright admin issue DIRECTORY prometheus`, store its files in a Secret, and name that Secret in serviceMonitor.certificate; see `meshwright help tasks/monitoring`" }}
+{{- fail "Prometheus needs a credential: run `meshwright admin issue DIRECTORY prometheus --role viewer --project '*'`, store its files in a Secret, and name that Secret in serviceMonitor.certificate; see `meshwright help tasks/monitoring`" }}
 {{- end }}
 {{- if not (or $tls.serverName $tls.insecureSkipVerify) }}
 {{- fail "Prometheus can't verify the hub's certificate at a pod's address: set serverName and ca in serviceMonitor.endpoint.tlsConfig" }}

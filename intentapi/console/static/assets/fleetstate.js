@@ -62,6 +62,7 @@ export const fleet = {
   clusters: new Map(), // by short name
   revision: 0, // of the store
   silentMembers: [],
+  cutOff: '', // why the node can't reach a leader
   isLoaded: false,
   isConnected: false,
   error: null, // set if the hub rejected the stream request
@@ -103,6 +104,7 @@ function apply(event) {
   for (const name of event.removed ?? []) fleet.clusters.delete(shortName(name));
   fleet.revision = event.revision;
   fleet.silentMembers = event.silentMembers ?? [];
+  fleet.cutOff = event.cutOff ?? '';
   Object.assign(fleet, { isLoaded: true, isConnected: true, error: null });
   notify();
 }

@@ -63,7 +63,9 @@ addEventListener('popstate', () => show(false));
 /** Shows a banner while the page may be out of date. */
 function showConnection() {
   const bar = document.getElementById('connection');
-  if (fleet.isConnected && !fleet.silentMembers.length) {
+  if (fleet.isConnected && fleet.cutOff) {
+    fill(bar, h('p.cut-off', icon('warning'), `This node has had ${fleet.cutOff}. The page may be out of date, and nothing can be changed until a majority of the hub's members can reach each other.`));
+  } else if (fleet.isConnected && !fleet.silentMembers.length) {
     lost = null;
     fill(bar);
   } else if (fleet.isConnected) {

@@ -1,0 +1,104 @@
+package delivery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/health"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// namedPrefix starts the names of the metrics whose labels name clusters, projects and services.
+const namedPrefix = "meshwright_health_"
+
+// These limits bound a scrape of a fleet in which everything fails. Errors and services are limited separately.
+const (
+	maxErrorsPerCluster   = intent.MaxFailures
+	maxErrorsPerProject   = 2000
+	maxServicesPerProject = 500
+)
+
+var (
+	namedErrors = prometheus.NewDesc(namedPrefix+"errors", "1 for each kind of finding that degrades a cluster.",
+		[]string{"cluster", "project", "service", "check"}, nil)
+	namedShares = prometheus.NewDesc(namedPrefix+"service_failing_ratio",
+		"Share of the reporting clusters in which calls to a service keep failing, by side (callers, servers) and class (outage, warning).",
+		[]string{"project", "service", "side", "class"}, nil)
+	namedOutages = prometheus.NewDesc(namedPrefix+"service_outage", "1 if a failing service is worth a page, and 0 if it only warns.",
+		[]string{"project", "service"}, nil)
+	namedOmitted = prometheus.NewDesc(namedPrefix+"omitted",
+		"Errors and failing services that exceed the limits, and have no series. Only a viewer of all projects receives this metric.",
+		[]string{"kind"}, nil)
+)
+
+// WithoutNamedSeries returns the metrics in all that name no cluster, project or service.
+func WithoutNamedSeries(all prometheus.Gatherer) prometheus.Gatherer {
+	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
+		families, err := all.Gather()
+		return slices.DeleteFunc(families, func(f *dto.MetricFamily) bool { return strings.HasPrefix(f.GetName(), namedPrefix) }), err
+	})
+}
+
+// namedSeries collects what is broken during one scrape.
+type namedSeries struct {
+	services      *health.ServiceTally
+	errors        map[string][]clusterError // by project
+	omittedErrors int
+}
+
+type clusterError struct {
+	cluster intent.Path
+	health.ErrorKey
+}
+
+// errorsInTurns orders a cluster's errors so that, if there are too many, those of one project don't hide another's.
+func errorsInTurns(r *health.Report) []health.ErrorKey {
+	return resource.TakeTurns(r.ErrorKeys(), func(key health.ErrorKey) string { return key.Project })
+}
+
+func (s *namedSeries) add(cluster intent.Path, r *health.Report) {
+	s.services.Add(r)
+	keys := errorsInTurns(r)
+	s.omittedErrors += max(len(keys)-maxErrorsPerCluster, 0)
+	for _, key := range keys[:min(len(keys), maxErrorsPerCluster)] {
+		s.errors[key.Project] = append(s.errors[key.Project], clusterError{cluster, key})
+	}
+}
+
+func (s *namedSeries) export(gauge func(d *prometheus.Desc, value float64, labels ...string)) {
+	for _, all := range s.errors {
+		all = resource.TakeTurns(all, func(e clusterError) intent.Path { return e.cluster })
+		s.omittedErrors += max(len(all)-maxErrorsPerProject, 0)
+		for _, e := range all[:min(len(all), maxErrorsPerProject)] {
+			gauge(namedErrors, 1, e.cluster.ShortClusterName(), e.Project, e.Service, e.Check)
+		}
+	}
+	gauge(namedOmitted, float64(s.omittedErrors), "errors")
+
+	counts := map[string]int{}
+	omittedServices := 0
+	for _, f := range s.services.FailingServices() {
+		if counts[f.Project]++; counts[f.Project] > maxServicesPerProject {
+			omittedServices++
+			continue
+		}
+		isOutage := 0.0
+		if f.IsOutage {
+			isOutage = 1
+		}
+		gauge(namedOutages, isOutage, f.Project, f.Service)
+		for side, clusters := range map[string]response.FailingClusters{"callers": f.Callers, "servers": f.Servers} {
+			for class, count := range map[string]int{"outage": clusters.Outage, "warning": clusters.Warning} {
+				if count > 0 {
+					gauge(namedShares, float64(count)/float64(clusters.Reporting), f.Project, f.Service, side, class)
+				}
+			}
+		}
+	}
+	gauge(namedOmitted, float64(omittedServices), "services")
+}

@@ -1,0 +1,203 @@
+package delivery
+
+import (
+	"fmt"
+	"log/slog"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+)
+
+func (r *rig) scrape() string {
+	registry, page := prometheus.NewRegistry(), httptest.NewRecorder()
+	registry.MustRegister(NewCollector(r.observer, r))
+	promhttp.HandlerFor(registry, promhttp.HandlerOpts{}).ServeHTTP(page, httptest.NewRequest("GET", "/", nil))
+	if page.Code != 200 {
+		r.t.Fatal(page.Body)
+	}
+	return page.Body.String()
+}
+
+// namedSeries returns the named series whose names continue with the regular expression rest.
+func (r *rig) namedSeries(rest string) []string {
+	return regexp.MustCompile(`(?m)^`+namedPrefix+rest+`.*`).FindAllString(r.scrape(), -1)
+}
+
+// sent returns a lasting failure of the calls from app to the host that starts with name.
+func sent(app, name string, reason intent.FailureReason) intent.FailedCallFacts {
+	return intent.FailedCallFacts{IsPersistent: true, FailedCallKey: intent.FailedCallKey{
+		Reporter: intent.Pods{Namespace: "shop", Selector: "app=" + app}, Reason: reason, Host: name + ".shop.mesh.internal", Port: 8080,
+	}}
+}
+
+// received returns a lasting failure of the calls that app receives from the service account caller.
+func received(app, caller string, reason intent.FailureReason) intent.FailedCallFacts {
+	return intent.FailedCallFacts{IsPersistent: true, TrustDomain: "cluster.local", FailedCallKey: intent.FailedCallKey{
+		Reporter: intent.Pods{Namespace: "shop", Selector: "app=" + app}, IsIncoming: true, Reason: reason,
+		Caller: intent.Account{Namespace: "shop", Name: caller}, Port: 8080,
+	}}
+}
+
+func severe(f intent.FailedCallFacts) intent.FailedCallFacts {
+	f.Rate = intent.FailureRate{Recent: 3600, HasHistory: true, IsOutage: true, IsFrequent: f.Reason == intent.FailureNoConnection}
+	return f
+}
+
+// addCollector adds an app to a project. It runs on dc-0, and calls local-0 in the shops, and central-0.
+func (c *reportingChain) addCollector(project string) (call func(name string) intent.FailedCallFacts) {
+	group := &intent.GroupRef{Project: project, Group: "office"}
+	c.put(group.Path(), &intent.GroupSpec{Namespace: "office", Placements: []intent.Placement{
+		{App: "collector", Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: "dc-0"}}},
+	}})
+	spec := fleettest.ChainServiceSpec("local-0")
+	spec.PerClusterNames = true
+	c.put(fleettest.ChainService("local-0"), spec)
+	for _, service := range []string{"local-0", "central-0"} {
+		client := fleettest.ClientSpec()
+		client.Group, client.App, client.ServiceAccount = group, "collector", "collector"
+		client.Labels = map[string]string{"app": "collector"}
+		c.put(fleettest.ChainService(service)+"/clients/collector", client)
+	}
+	return func(name string) intent.FailedCallFacts {
+		f := sent("collector", name, "NoConnection")
+		f.Reporter.Namespace = "office"
+		return f
+	}
+}
+
+// TestNamedSeries breaks a chain of four shops and two data centers.
+func TestNamedSeries(t *testing.T) {
+	const shops, centers = "shop-0 shop-1 shop-2 shop-3", "dc-0 dc-1"
+	toCenter := sent("local-0", "central-0", "NoConnection")
+	var out strings.Builder
+	for _, test := range []struct {
+		name  string
+		cause func(*reportingChain)
+	}{
+		{"nothing fails", func(*reportingChain) {}},
+		{"the data centers go dark", func(c *reportingChain) { c.disconnect(centers); c.fail(shops, toCenter) }},
+		{"a second outage during the first", func(c *reportingChain) {
+			c.disconnect(centers)
+			c.fail(shops, toCenter)
+			c.fail("shop-0 shop-1", toCenter, sent("local-6", "local-5", "NoEndpoint"), sent("local-7", "local-5", "Timeout"))
+		}},
+		{"fewer than half of the callers fail", func(c *reportingChain) { c.fail("shop-0 shop-1", toCenter) }},
+		{"the failing shops go offline", func(c *reportingChain) { c.fail(shops, toCenter); c.disconnect(shops) }},
+		{"one forging shop is online alone", func(c *reportingChain) {
+			c.disconnect("shop-1 shop-2 shop-3 " + centers)
+			c.fail("shop-0", toCenter, severe(received("local-5", "local-6", "NoConnection")), sent("local-0", "invented", "NoEndpoint"))
+		}},
+		{"a center calls closed shops by their names", func(c *reportingChain) {
+			c.disconnect(shops)
+			c.fail("dc-0", c.addCollector("bank")("shop-0.edge.local-0"))
+		}},
+		{"a center calls closed shops by the global name", func(c *reportingChain) {
+			c.disconnect(shops)
+			c.fail("dc-0", c.addCollector("bank")("local-0"))
+		}},
+		{"a shop has just opened", func(c *reportingChain) {
+			c.later = 0
+			c.fail("dc-0", c.addCollector("bank")("shop-0.edge.local-0"))
+		}},
+		{"a center can't call one open shop", func(c *reportingChain) { c.fail("dc-0", c.addCollector("bank")("shop-0.edge.local-0")) }},
+		{"another project's only caller fails", func(c *reportingChain) { c.fail("dc-0", c.addCollector("bank")("central-0")) }},
+		{"an app refuses unknown callers", func(c *reportingChain) { c.fail(centers, severe(received("central-0", "", "NoConnection"))) }},
+		{"an app refuses a few unknown callers", func(c *reportingChain) { c.fail(centers, received("central-0", "", "NoConnection")) }},
+		{"some timeouts", func(c *reportingChain) { c.fail(shops, sent("local-0", "central-0", "Timeout")) }},
+		{"an outage of timeouts", func(c *reportingChain) { c.fail(shops, severe(sent("local-0", "central-0", "Timeout"))) }},
+		{"a client is denied", func(c *reportingChain) { c.fail(centers, received("central-0", "local-0", "Denied")) }},
+		{"a stranger is denied", func(c *reportingChain) { c.fail(centers, severe(received("central-0", "stranger", "Denied"))) }},
+		{"audited and injected failures", func(c *reportingChain) {
+			c.fail(shops, severe(received("local-5", "local-6", "Audited")), severe(sent("local-0", "central-0", "Injected")))
+		}},
+		{"an outside host", func(c *reportingChain) {
+			c.put(fleettest.ChainGroup+"/external-services/central-0",
+				&v1.ExternalServiceSpec{App: "local-0", ExternalServiceName: "pay.example", Port: 8080, Protocol: "HTTP"})
+			outside := toCenter
+			outside.Host = "pay.example"
+			c.fail(shops, outside)
+		}},
+	} {
+		c := newReportingChain(t, 4)
+		test.cause(c)
+		fmt.Fprintln(&out, strings.Join(append([]string{"# " + test.name}, c.namedSeries("(errors|service)")...), "\n"))
+	}
+	golden.Check(t, "testdata/namedseries.txt", out.String())
+}
+
+// failEverything makes the calls to 30 services fail in each shop.
+func (c *reportingChain) failEverything(shops int) {
+	var calls []intent.FailedCallFacts
+	for i := range fleettest.LocalServices {
+		calls = append(calls, sent(fmt.Sprint("local-", (i+1)%fleettest.LocalServices), fmt.Sprint("local-", i), "NoEndpoint"))
+	}
+	for i := range fleettest.CentralServices {
+		calls = append(calls, sent(fmt.Sprint("local-", i), fmt.Sprint("central-", i), "NoEndpoint"))
+	}
+	c.fail(shopNames(shops), calls...)
+}
+
+func shopNames(count int) string {
+	var names []string
+	for i := range count {
+		names = append(names, fleettest.ShopPath(i).Name())
+	}
+	return strings.Join(names, " ")
+}
+
+func TestLimitsOfNamedSeries(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it builds 1,000 shops")
+	}
+	c := newReportingChain(t, 1000)
+	c.failEverything(1)
+	expect(t, "the errors of one shop", maxErrorsPerCluster, len(c.namedSeries("errors")))
+
+	c.failEverything(1000)
+	call := c.addCollector("bank")
+	c.fail("dc-0", call("central-0"), call("local-0"))
+	series := c.namedSeries("")
+	count := func(pattern string) int {
+		return len(regexp.MustCompile(pattern).FindAllString(strings.Join(series, "\n"), -1))
+	}
+	expect(t, "the errors of the last shop, of its project and of another, and the outages", []int{2, maxErrorsPerProject, 1, 32},
+		[]int{count(`"shop-999"`), count(`errors.*project="retail"`), count(`errors.*project="bank"`), count(`service_outage.* 1`)})
+	expect(t, "whether the rest is counted", true, slices.Contains(series, namedPrefix+`omitted{kind="errors"} 28000`))
+	expect(t, "the next scrape", series, c.namedSeries(""))
+}
+
+func TestErrorLog(t *testing.T) {
+	var out strings.Builder
+	c := newReportingChain(t, 1)
+	log := errorLog{observer: c.observer, logger: slog.New(slog.NewTextHandler(&out, nil))}
+	after := func(change func()) []string {
+		change()
+		out.Reset()
+		log.update(t.Context(), c.State())
+		return regexp.MustCompile(`level=.*`).FindAllString(out.String(), -1)
+	}
+	const labels = " cluster=shop-0 project=retail service=retail/prod/central-0 check=FailedCalls"
+	var none []string
+
+	expect(t, "a healthy fleet", none, after(func() {}))
+	expect(t, "an outage", []string{`level=WARN msg="error appeared"` + labels},
+		after(func() { c.fail("shop-0", sent("local-0", "central-0", "NoConnection")) }))
+	expect(t, "a minute later", none, after(func() {}))
+	expect(t, "the server is offline", none, after(func() { c.disconnect("dc-0") }))
+	expect(t, "the shop is offline", none, after(func() { c.disconnect("shop-0") }))
+	expect(t, "the shop has just rebooted", none, after(func() { c.later = 0; c.reconnect("shop-0 dc-0"); c.fail("shop-0 dc-0") }))
+	expect(t, "the calls work", []string{`level=INFO msg="error cleared"` + labels}, after(func() { c.later = settled }))
+
+	expect(t, "the lines for 30 errors", []int{20, 10, 0},
+		[]int{len(after(func() { c.failEverything(1) })), len(after(func() {})), len(after(func() {}))})
+}
