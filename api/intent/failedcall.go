@@ -77,7 +77,7 @@ type FailedCallKey struct {
 	Peer       Pods `json:"peer,omitzero"`
 	IsPeerNode bool `json:"isPeerNode,omitempty"` // the other end is a Kubernetes node
 
-	Host string `json:"host,omitempty"` // the destination of an outgoing call, if the proxy knows the name
+	Host string `json:"host,omitempty"` // the destination of an outgoing call, or the server name of a gateway's handshake
 	// Address is the destination of an outgoing call that matched no route or service, unless it is a pod or a node. Host
 	// is then set only if the address belongs to a Kubernetes Service.
 	Address string `json:"address,omitempty"`
@@ -126,5 +126,6 @@ const (
 	FailureOverflow      FailureReason = "Overflow"      // UO
 	FailureInjected      FailureReason = "Injected"      // FI
 	FailureNoCertificate FailureReason = "NoCertificate" // a gateway has not received the certificate for the caller's server name
-	FailureOther         FailureReason = "Other"         // the proxy itself answered with an error, for example for an invalid token
+	FailureInvalidToken  FailureReason = "InvalidToken"  // the request's JSON Web Token failed verification
+	FailureOther         FailureReason = "Other"         // the proxy itself answered with an error, for example for a malformed request
 )

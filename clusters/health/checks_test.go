@@ -284,6 +284,7 @@ func TestFindings(t *testing.T) {
 		{"no gateway in the record", func(i *intents) { i.server.Gateways = nil }, func(*facts) {}},
 		{"no gateway, and no caller elsewhere", func(i *intents) { local(i); i.server.Gateways = nil }, func(*facts) {}},
 		{"a gateway without a ready pod", nil, func(f *facts) { f.gateway.HasReadyPod = false }},
+		{"a gateway without pods", nil, func(f *facts) { f.gateway.HasReadyPod, f.gateway.Pods = false, nil }},
 		{"a gateway without a Service", nil, func(f *facts) { f.gateway.Service = nil }},
 		{"a gateway on the host's network", nil, func(f *facts) { f.gateway.Service, f.gateway.Pods[0].UsesHostNetwork = nil, true }},
 		{"a gateway whose Service misses its pods", nil, func(f *facts) { f.gateway.Service.MissesPods = true }},
@@ -480,13 +481,13 @@ func TestFindings(t *testing.T) {
 		{"a gateway in a closed namespace", closedBesideGateway, httpRoute},
 		{"a gateway with its own policy in a closed namespace", closedBesideGateway, func(f *facts) { httpRoute(f); f.k.Gateways[0].HasAllowRule = true }},
 		{"a deployed gateway with the default selector", ingress, func(f *facts) {
-			f.gateway.HasReadyPod = false
+			f.gateway.HasReadyPod, f.gateway.Pods = false, nil
 			f.k.Gateways = []intent.GatewayFacts{{Namespace: "istio-system", Name: "door", Service: "eastwestgateway"}}
 		}},
 		{"a deployed gateway without a ready pod", func(i *intents) {
 			ingress(i)
 			i.server.Gateways[0].Selector = map[string]string{v1.GatewayNameLabel: "door"}
-		}, func(f *facts) { f.gateway.HasReadyPod = false }},
+		}, func(f *facts) { f.gateway.HasReadyPod, f.gateway.Pods = false, nil }},
 		{"a gateway with another service account", func(i *intents) { ingress(i); i.server.Gateways[0].ServiceAccount = "door" }, func(*facts) {}},
 		{"a user's own waypoint", migrating, ambient(func(f *facts) { f.service.ForeignWaypoint = "waypoint" })},
 		{"a user's own waypoint, and only sidecars", local, func(f *facts) { f.service.ForeignWaypoint = "waypoint" }},

@@ -325,7 +325,7 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 		c := &e.calls[i]
 		c.lastSeen = state.NormalizeTime(c.LastSeen.Add(-clockSkew))
 		c.isRecent = c.IsPersistent || v.now.Sub(c.lastSeen) < intent.RecentFailedCallAge
-		c.fix = cmp.Or(v.blameMissingPods(c), v.blameVersion(e.cluster, c))
+		c.fix = cmp.Or(v.blameMissingPods(c), v.blameVersion(e.cluster, c), blameBeyondGateways(e.facts, c))
 		c.level = c.judge(v, e.cluster)
 		if c.level == response.LevelInfo {
 			continue
@@ -481,6 +481,8 @@ func (c *failedCall) describeCallee() string {
 	switch {
 	case c.port != 0:
 		return fmt.Sprintf("%s/%s:%d", c.service.Project().Name(), c.service.Name(), c.port)
+	case c.IsIncoming && c.Host != "":
+		return fmt.Sprintf("%s:%d at %s", c.Host, c.Port, c.describeReporter())
 	case c.IsIncoming:
 		return fmt.Sprintf("port %d of %s", c.Port, c.describeReporter())
 	case c.Host != "":
@@ -534,7 +536,12 @@ func (c *failedCall) describeProblem() (problem, fix string) {
 				"Call the Service's name. If the app needs pod addresses, use a headless Service whose port name starts with tcp-, and set `protocol: TCP`. Also look for a DestinationRule that disables TLS."
 		}
 		return "are refused, because they don't use mutual TLS", "If the calls are legitimate, give the caller a sidecar, or add the pod port to the service's openPorts."
+	case intent.FailureInvalidToken:
+		return "are rejected with 401 or 403, because their token is not valid", "Check the token's issuer, audience and expiry, and that the service's key set has the issuer's current key."
 	case intent.FailureHandshake:
+		if c.isAtIngress && c.IsIncoming {
+			return "fail in the TLS handshake", "If the callers are legitimate, check the host's certificate, and any client certificate that the host requires."
+		}
 		return "fail in the TLS handshake", "Check that both ends have certificates from the same root CA, with the trust domain and the service account that the intents specify."
 	case intent.FailureNoEndpoint:
 		return "find no healthy endpoint", "Check that the service has a ready pod, and that its gateway is reachable if it runs in another cluster."
@@ -542,6 +549,9 @@ func (c *failedCall) describeProblem() (problem, fix string) {
 		if c.IsIncoming {
 			return "fail, because the sidecar can't connect to the app", fmt.Sprintf("Check that the app is running, and listens on port %d of the pod's address.",
 				c.Port)
+		}
+		if c.isAtIngress {
+			return "fail, because the gateway can't connect", "Check the service's pods, and the network policies on the way."
 		}
 		return "fail, because the sidecar can't connect", "Check the destination's pods or gateway, and the firewalls and network policies on the way."
 	case intent.FailureNoRoute:

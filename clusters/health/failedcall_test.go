@@ -172,6 +172,17 @@ func TestFailedCalls(t *testing.T) {
 		},
 		{"a client calls a pod's address", local, received(intent.FailedCallKey{Reason: "Plaintext", Peer: clientPods, Port: 8080})},
 		{"the pods call each other's addresses", nil, received(intent.FailedCallKey{Reason: "Plaintext", Peer: serverPods, Port: 8080})},
+		{"a token's key was rotated", nil, request("InvalidToken", "client", "GET", "/")},
+		{"a handshake fails at the ingress", wildcard, with(noCertificate("pay.shop.example"), func(e *evidence) {
+			e.server.FailedCalls[0].Reason, e.server.FailedCalls[0].IsIncoming = "Handshake", true
+		})},
+		{"the only Service behind the gateway is missing", nil, with(sent("NoConnection", global, 8080), func(e *evidence) {
+			e.server.Kubernetes.Workloads[1].Service = nil
+			e.client.Probes = []intent.ProbeFacts{probed("10.0.0.1:15443", "NoConnection")}
+		})},
+		{"a crash loop has just been repaired", nil, with(sent("NoConnection", global, 8080), func(e *evidence) {
+			e.client.Probes = []intent.ProbeFacts{probed("10.0.0.1:15443", "Verified")}
+		})},
 		{"a scanner", nil, received(intent.FailedCallKey{Reason: "Plaintext", Port: 8080})},
 		{"the API server calls a webhook", nil, received(intent.FailedCallKey{Reason: "Plaintext", IsPeerNode: true, Port: 9443})},
 		{"a gateway", nil, func(e *evidence) {

@@ -84,7 +84,11 @@ func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
 	install := e.gatewayFix(g)
 	switch {
 	case !f.HasReadyPod:
-		e.add(unreadyLevel(f), checkGateway, w, install, "Gateway %s has no ready pod with the label %s, so calls through it fail.",
+		fix := install
+		if isInstalled := len(f.Pods) > 0 || f.StalledController != ""; isInstalled {
+			fix = "Check the events and the logs of the gateway's pods, and the events of their controller."
+		}
+		e.add(unreadyLevel(f), checkGateway, w, fix, "Gateway %s has no ready pod with the label %s, so calls through it fail.",
 			name, f.Workload.Selector)
 		return
 	case g.Role != v1.Egress && slices.ContainsFunc(f.Pods, func(p intent.PodFacts) bool { return p.UsesHostNetwork }):

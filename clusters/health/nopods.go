@@ -56,7 +56,8 @@ func (c *failedCall) isUnserved() bool {
 	return !c.IsIncoming && slices.Contains(reasons, c.Reason)
 }
 
-// blameMissingPods returns what to do about a call whose serving clusters all report that the service has no pods, or "".
+// blameMissingPods returns what to do about a call whose serving clusters all report that the service has no pods or no
+// Kubernetes Service, or "".
 func (v *Evaluator) blameMissingPods(c *failedCall) string {
 	lacksPods := func(server intent.Path) bool {
 		facts := v.state.Facts(server).Facts
@@ -64,8 +65,13 @@ func (v *Evaluator) blameMissingPods(c *failedCall) string {
 			return f.check == checkNoPods && f.concerns(c.service)
 		})
 	}
-	if !c.isUnserved() || len(c.servers) > maxPeers || !all(c.servers, lacksPods) {
-		return ""
+	lacksService := func(server intent.Path) bool { return v.lacksService(server, c.service) }
+	switch {
+	case !c.isUnserved() || len(c.servers) > maxPeers:
+	case all(c.servers, lacksPods):
+		return "The service has no pods. Deploy its app, or scale it up."
+	case all(c.servers, lacksService):
+		return "The service's Kubernetes Service does not exist. Create it, or correct serviceName."
 	}
-	return "The service has no pods. Deploy its app, or scale it up."
+	return ""
 }

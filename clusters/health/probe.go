@@ -254,13 +254,17 @@ func (e *checks) checkRemoteProbes(v *Evaluator) {
 			level := v.failureLevel(probeGrace, e.cluster, g.cluster)
 			// that cluster reports it
 			isBehindGateway := p.Result != intent.ProbeNoConnection && !passesLocalProbes(v.state.Facts(g.cluster).Facts)
-			isKnownThere := isBehindGateway || v.hasGatewayFault(g.cluster)
+			isClosed := v.hasNothingToServe(g.cluster)
+			isKnownThere := isBehindGateway || isClosed || v.hasGatewayFault(g.cluster)
 			if level != response.LevelInfo && (isKnownThere || reaches(e.facts, g.cluster, addresses)) {
 				level = response.LevelWarning
 			}
 			problem, fix := describeProbeFailure(p)
 			if failsBehindGateway(p, v.state.Facts(g.cluster).Facts) {
 				fix = "The gateway accepts connections, but its own cluster can't reach a service behind it. Run `meshwright doctor` for that cluster."
+			}
+			if isClosed {
+				fix = "The gateway doesn't listen, because none of the Services behind it exists. Run `meshwright doctor` for that cluster."
 			}
 			if level == response.LevelInfo {
 				fix = "One of the two clusters is not connected to the hub, so it may be offline."
@@ -290,6 +294,42 @@ func (v *Evaluator) hasGatewayFault(server intent.Path) bool {
 		isDialed := f.workload != nil && f.workload.gateway == dialedGateway(e.record)
 		return isDialed && f.check == checkGateway && f.level == response.LevelError
 	})
+}
+
+// hasNothingToServe reports whether a cluster lacks the Kubernetes Services of all the services that other clusters call.
+// Istio then gives its east-west gateway no listener, which looks like a wrong address or a firewall.
+func (v *Evaluator) hasNothingToServe(server intent.Path) bool {
+	facts := v.state.Facts(server).Facts
+	if facts == nil {
+		return false
+	}
+	return all(v.checksOf(server, facts).callers.intents, func(clients []intent.Path) bool {
+		return all(clients, func(client intent.Path) bool { return v.lacksService(server, client.Service()) })
+	})
+}
+
+// lacksService reports whether a cluster has reported that the Kubernetes Service of an intent does not exist.
+func (v *Evaluator) lacksService(server, service intent.Path) bool {
+	st := v.state.ForCluster(server)
+	o := st.Get(service)
+	if o == nil { // a rollout has not reached the server
+		return false
+	}
+	f := workloadFacts(v.state.Facts(server).Facts, podsOfService(st, o))
+	return f != nil && f.Service == nil
+}
+
+// blameBeyondGateways returns what to do about a call that can't connect although all of the caller's probes of its serving
+// clusters succeed, or "". That is also the case for some minutes after a repair.
+func blameBeyondGateways(caller *intent.ClusterFacts, c *failedCall) string {
+	isReached := func(server intent.Path) bool {
+		probes := filter(caller.Probes, func(p intent.ProbeFacts) bool { return p.Cluster == server.ClusterName() })
+		return all(probes, func(p intent.ProbeFacts) bool { return p.Result.IsSuccess() })
+	}
+	if !c.isUnserved() || c.Reason == intent.FailureReset || !all(c.servers, isReached) {
+		return ""
+	}
+	return "The agent reaches the destination's gateway. Unless the service has just recovered, check its pods, and the network policies at both ends."
 }
 
 // reaches reports whether a cluster's probe of any of the addresses of server's gateway succeeds.
@@ -341,7 +381,7 @@ func (e *checks) checkReachability(v *Evaluator) {
 		return f.workload == w && f.affectsHealth() && f.check.hop == response.HopGateway
 	})
 	for _, address := range unreachable {
-		if !hasCause {
+		if !hasCause && !v.hasNothingToServe(e.cluster) {
 			e.add(level, checkGatewayAddress, w,
 				"Correct the gateway's address in the cluster record or in DNS, or open the port in the firewall.",
 				"Other clusters can't connect to gateway %s/%s at %s.", w.Namespace, w.Service, address)

@@ -165,7 +165,9 @@ func newFailingCall(id uint32, c *changedCall, r *intent.RolloutSpec) *failingCa
 	out.isForeign = hasForeignCaller || !r.HasProject(c.service.Project())
 
 	// A refusal may be meant, and a rollback would admit the caller again.
-	refusals := []intent.FailureReason{intent.FailureDenied, intent.FailurePlaintext, intent.FailureInjected, intent.FailureOther}
+	refusals := []intent.FailureReason{
+		intent.FailureDenied, intent.FailureInvalidToken, intent.FailurePlaintext, intent.FailureInjected, intent.FailureOther,
+	}
 	isRefusal := slices.Contains(refusals, c.Reason)
 	out.mayAbort = !isRefusal && !out.isForeign && !c.isAtIngress
 	return out

@@ -1854,7 +1854,9 @@ FailureReason:
 
     - `NoCertificate`: a gateway has not received the certificate for the caller's server name.
 
-    - `Other`: the proxy itself answered with an error, for example for an invalid token.
+    - `InvalidToken`: the request's JSON Web Token failed verification.
+
+    - `Other`: the proxy itself answered with an error, for example for a malformed request.
 FieldChange:
   properties:
     field:

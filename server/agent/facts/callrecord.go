@@ -89,9 +89,12 @@ func (r callRecord) key(from netip.Addr, known endpoints) (k intent.FailedCallKe
 	}
 	switch e, isKnown := known[peer]; {
 	case reporter.isGateway:
-		needsName := k.Reason == intent.FailureNoCertificate || k.Reason == intent.FailureNoRoute // a scanner's names would fill the table
+		// A scanner chooses these names, so they must not displace other records: see isUnsolicited.
+		isHandshake := k.Reason == intent.FailureHandshake
+		needsName := k.Reason == intent.FailureNoCertificate || k.Reason == intent.FailureNoRoute || isHandshake
 		if name := strings.ToLower(r["sni"]); needsName && field.CheckHost(name) == "" {
 			k.Host = name
+			k.IsIncoming = isHandshake
 		}
 	case isKnown && e.service == "":
 		k.Peer = e.pods
@@ -138,6 +141,8 @@ func (r callRecord) reason(isIncoming bool) intent.FailureReason {
 	switch {
 	case strings.HasPrefix(r["details"], "rbac_access_denied"):
 		return intent.FailureDenied
+	case strings.HasPrefix(r["details"], "jwt_authn_access_denied"):
+		return intent.FailureInvalidToken
 	case isIncoming && slices.Contains(flags, "NR"): // Envoy reports a TLS error for plaintext too
 		return intent.FailurePlaintext
 	case !isIncoming && strings.HasSuffix(r["handshake"], "SDS"):

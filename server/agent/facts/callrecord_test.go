@@ -35,6 +35,7 @@ func TestCallKey(t *testing.T) {
 	for record, want := range map[string]intent.FailedCallKey{
 		incoming + "details=rbac_access_denied_matched_policy[none] method=GET path=/items/7": {IsIncoming: true, Reason: "Denied", Caller: till, Port: 8080, Method: "GET", Path: "/items/*"},
 		incoming + "audit=denied method=SECRET path=/":                                        {IsIncoming: true, Reason: "Audited", Caller: till, Port: 8080},
+		incoming + "details=jwt_authn_access_denied{Jwt_is_expired}":                          {IsIncoming: true, Reason: "InvalidToken", Caller: till, Port: 8080},
 		incoming + "audit=denied flags=UF":                                                    {IsIncoming: true, Reason: "NoConnection", Caller: till, Port: 8080},
 		"dst=10.0.0.1:8080 src=10.0.0.2 flags=NR handshake=TLS_error|":                        {IsIncoming: true, Reason: "Plaintext", Peer: dbPods, Port: 8080},
 		"dst=[fd00::1]:8080 src=10.0.0.4 flags=NR":                                            {IsIncoming: true, Reason: "Plaintext", IsPeerNode: true, Port: 8080},
@@ -59,10 +60,10 @@ func TestCallKey(t *testing.T) {
 		t.Errorf("a gateway's record (-want +got):\n%s", diff)
 	}
 
-	for handshake, want := range map[string]string{"Secret_is_not_supplied_by_SDS": "shop.example", "NO_SHARED_CIPHER": ""} {
+	for handshake, mayBeDropped := range map[string]bool{"Secret_is_not_supplied_by_SDS": false, "NO_SHARED_CIPHER": true} {
 		got, _ := parseRecord("dst=10.0.0.3:443 sni=shop.example handshake="+handshake).key(netip.MustParseAddr("10.0.0.3"), knownAddresses)
-		if got.Host != want {
-			t.Errorf("%s: the host is %q, want %q", handshake, got.Host, want)
+		if got.Host != "shop.example" || isUnsolicited(got) != mayBeDropped {
+			t.Errorf("%s: the key is %+v", handshake, got)
 		}
 	}
 }

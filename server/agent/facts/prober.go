@@ -185,7 +185,7 @@ func (p *probe) record(result intent.ProbeResult, err error, now time.Time) {
 			p.facts.Message = errorText(err)
 			p.facts.FailingSince = p.firstError.UTC().Truncate(time.Second)
 		}
-		if result == intent.ProbeNoConnection {
+		if result == intent.ProbeNoConnection || result == intent.ProbeReset {
 			interval = localInterval // the attempt costs little
 		}
 		interval = min(interval, firstRetry<<min(p.failures-1, 10))
