@@ -3,6 +3,7 @@ package raftstore
 import (
 	"time"
 
+	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
@@ -104,4 +105,17 @@ func (s *Store) registerGauges() {
 		}
 		return n
 	})
+}
+
+// countLeaderChanges counts each leader that this node learns of from now on.
+func (s *Store) countLeaderChanges() {
+	changes := newFactory(s.config.Registerer).NewCounter(prometheus.CounterOpts{
+		Name: "leader_changes_total", Help: "Times that this node has learned of a new leader, including the first one after it started.",
+	})
+	s.raft.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
+		if change, ok := o.Data.(raft.LeaderObservation); ok && change.LeaderID != "" {
+			changes.Inc()
+		}
+		return false // there is no channel to send it to
+	}))
 }

@@ -41,6 +41,7 @@ func TestMetrics(t *testing.T) {
 		"meshwright_raftstore_log_faults_total stalled":              0,
 		"meshwright_raftstore_leader_last_contact_seconds":           0,
 		"meshwright_raftstore_is_leader":                             1,
+		"meshwright_raftstore_leader_changes_total":                  1,
 		"meshwright_raftstore_other_stores":                          0,
 		"meshwright_raftstore_ready":                                 1,
 		"meshwright_raftstore_revision":                              1,

@@ -152,6 +152,7 @@ func (s *Store) start() (err error) {
 		return fmt.Errorf("start raft: %w", errors.Join(err, s.snapshots.Damage(), s.fsm.restoreErr))
 	}
 	undo = append(undo, func() error { return s.raft.Shutdown().Error() })
+	s.countLeaderChanges()
 	s.groupCommit = newGroupCommit(s.raft, s.notifyCommitted)
 	go s.groupCommit.run()
 	undo = append(undo, s.groupCommit.close)

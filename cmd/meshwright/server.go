@@ -45,6 +45,7 @@ func newServer(env cli.Environment) *cobra.Command {
 			if err := config.CheckFiles(); err != nil {
 				return cli.Usagef("%w", err)
 			}
+			config.Version = version
 			config.LogOutput = cmd.OutOrStdout()
 			return node.Run(cmd.Context(), config)
 		},

@@ -17,6 +17,8 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/jwt"
+
+	"github.com/meshwright/meshwright/internal/tracing"
 )
 
 const (
@@ -42,6 +44,7 @@ type issuerKeys struct {
 
 func newIssuerKeys(issuer, jwks string, c Config) *issuerKeys {
 	return &issuerKeys{issuer: issuer, jwks: jwks, logger: c.Logger, now: c.Now, client: &http.Client{
+		Transport:     tracing.Transport(http.DefaultTransport),
 		Timeout:       fetchTimeout,
 		CheckRedirect: func(r *http.Request, _ []*http.Request) error { return CheckURL(r.URL.String()) },
 	}}

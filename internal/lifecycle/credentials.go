@@ -11,6 +11,7 @@ import (
 	"net/url"
 
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/tracing"
 )
 
 // Credentials names the files that this node and an orchestrator use to authenticate each other. The files are
@@ -61,12 +62,12 @@ func (c Credentials) SendJSON(ctx context.Context, method, address string, body 
 		req.Header.Set("Authorization", authorization)
 	}
 	client := http.Client{
-		Transport: &http.Transport{
+		Transport: tracing.Transport(&http.Transport{
 			Proxy:             http.ProxyFromEnvironment,
 			TLSClientConfig:   config,
 			ForceAttemptHTTP2: true,
 			DisableKeepAlives: true,
-		},
+		}),
 		// never send the token to another address
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"go.opentelemetry.io/contrib/instrumentation/google.golang.org/grpc/otelgrpc"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
@@ -67,7 +68,7 @@ func (o *grpcObserver) Observe(ctx context.Context, event *orchestratorpb.Lifecy
 	if authorization != "" {
 		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", authorization)
 	}
-	conn, err := grpc.NewClient(o.url.Host, grpc.WithTransportCredentials(transport))
+	conn, err := grpc.NewClient(o.url.Host, grpc.WithTransportCredentials(transport), grpc.WithStatsHandler(otelgrpc.NewClientHandler()))
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"go.opentelemetry.io/contrib/instrumentation/google.golang.org/grpc/otelgrpc"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
@@ -46,6 +47,7 @@ func (u *Updater) connect(spec *v1.GeneratorSpec) *grpc.ClientConn {
 	retry.MaxDelay = maxReconnectAfter
 	connection, err := grpc.NewClient("dns:///"+net.JoinHostPort(spec.Host, strconv.Itoa(spec.Port)),
 		grpc.WithTransportCredentials(u.credentials(spec)),
+		grpc.WithStatsHandler(otelgrpc.NewClientHandler()),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxAnswer)))
 	if err != nil {

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/meshwright/meshwright/internal/tracing"
 )
 
 const (
@@ -62,9 +64,10 @@ func newClient(networks []netip.Prefix) *http.Client {
 		}
 		return nil
 	}}
+	transport := &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeaderBytes}
 	return &http.Client{
 		Timeout:       fetchTimeout,
-		Transport:     &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true, MaxResponseHeaderBytes: maxHeaderBytes},
+		Transport:     tracing.Transport(transport),
 		CheckRedirect: checkRedirect,
 	}
 }

@@ -42,7 +42,7 @@ func TestFetch(t *testing.T) {
 	secure.StartTLS()
 	defer secure.Close()
 	client, trusting := newClient(loopback), newClient(loopback)
-	trusting.Transport.(*http.Transport).TLSClientConfig = secure.Client().Transport.(*http.Transport).TLSClientConfig
+	trusting.Transport = secure.Client().Transport
 
 	if keys, err := fetch(t.Context(), client, plain.URL+"/moved"); !strings.Contains(keys, issuer.Key().KeyID) {
 		t.Errorf("after a redirect the keys are %q, %v", keys, err)

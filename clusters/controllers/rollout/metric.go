@@ -15,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/tracing"
 )
 
 const queryTimeout = 5 * time.Second
@@ -26,7 +27,7 @@ func newPrometheus(url string) (promapi.API, error) {
 	if url == "" {
 		return nil, nil
 	}
-	client, err := api.NewClient(api.Config{Address: url})
+	client, err := api.NewClient(api.Config{Address: url, RoundTripper: tracing.Transport(api.DefaultRoundTripper)})
 	if err != nil || (!strings.HasPrefix(url, "http://") && !strings.HasPrefix(url, "https://")) {
 		return nil, errors.New("must be a URL such as http://prometheus:9090") // err may contain the password
 	}

@@ -17,6 +17,9 @@ import (
 // Config configures a node. Each field corresponds to a flag of `meshwright server`. Lists are comma-separated.
 // Certificates, keys and CAs are paths of PEM files.
 type Config struct {
+	// Version is the version of the program, for the metrics.
+	Version string
+
 	// DataDir is the directory that stores the Raft log and its snapshots.
 	DataDir string
 

@@ -58,8 +58,8 @@ func writeDNSSettings(t *testing.T) string {
 // TestMetrics checks the metrics, and that docs/tasks/monitoring.md lists them all.
 func TestMetrics(t *testing.T) {
 	n := startWithTraffic(t)
-	if status, _ := call(t, n, "GET", "/metrics", ""); status != http.StatusOK {
-		t.Errorf("GET /metrics: %d", status)
+	if status, page := call(t, n, "GET", "/metrics", ""); status != http.StatusOK || !strings.Contains(page, "_leader_changes_total 1\n") {
+		t.Errorf("GET /metrics: %d\n%s", status, page)
 	}
 	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/tasks/monitoring.md",
 		"meshwright_health_errors", "meshwright_health_service_outage", "meshwright_health_service_failing_ratio")

@@ -103,7 +103,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	n := &Node{
 		config:   c,
 		logLevel: new(slog.LevelVar),
-		registry: newRegistry(),
+		registry: newRegistry(c.Version),
 		cancel:   cancel,
 		ready:    make(chan struct{}),
 		stopped:  make(chan struct{}),

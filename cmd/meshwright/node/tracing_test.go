@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
@@ -106,6 +109,31 @@ func TestTraces(t *testing.T) {
 	for _, id := range []string{traced, untraced} {
 		if id := `"trace_id":"` + id + `"`; strings.Count(log.String(), id) != 1 {
 			t.Errorf("the log should have %s once:\n%s", id, log.String())
+		}
+	}
+}
+
+// TestTracesOfOutgoingCalls checks that calls to other systems are traced without their secrets, and that probes are not.
+func TestTracesOfOutgoingCalls(t *testing.T) {
+	got, endpoint := startCollector(t)
+	orchestrator := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer orchestrator.Close()
+	c := testConfig(t)
+	c.OTLPEndpoint, c.OrchestratorURL = endpoint, orchestrator.URL+"/events?key=secret"
+	n, xdsClient := startWithEntry(t, c, "one")
+	startGenerator(t, 0, entries("two")).register(t, n, generatorURL, 1, "")
+	xdsClient.waitFor("one", "one", "two")
+	for _, path := range []string{"/healthz", "/readyz", "/metrics"} {
+		mustCall(t, n, 200, "GET", path, "")
+	}
+	mustStop(t, n)
+
+	spans := fmt.Sprint(got.spans)
+	for text, want := range map[string]bool{
+		orchestrator.URL + "/events": true, "/Generate": true, "secret": false, "/healthz": false, "/readyz": false, "/metrics": false,
+	} {
+		if strings.Contains(spans, text) != want {
+			t.Errorf("the spans contain %q: %t", text, !want)
 		}
 	}
 }

@@ -54,8 +54,11 @@ func methodLabel(method string) string {
 }
 
 // startSpan starts a request's trace span, as a child of the caller's span if there is one. The returned
-// function ends the span.
+// function ends the span. Probes and scrapes have no span, because they would crowd out all other traces.
 func (s *Server) startSpan(req *http.Request, template string) (context.Context, func(status int, err error)) {
+	if template == "/healthz" || template == "/readyz" || template == "/metrics" {
+		return req.Context(), func(int, error) {}
+	}
 	ctx := otel.GetTextMapPropagator().Extract(req.Context(), propagation.HeaderCarrier(req.Header))
 	method := methodLabel(req.Method)
 	ctx, span := otel.Tracer("github.com/meshwright/meshwright/intentapi").Start(ctx, method+" "+template,
@@ -105,7 +108,7 @@ func (s *Server) logRequest(r *Request, status int, took time.Duration, err erro
 	}
 	attrs := []slog.Attr{
 		slog.String("request_id", r.ID), slog.String("method", method), slog.String("path", req.URL.Path),
-		slog.Int("status", status), slog.Duration("took", took), slog.String("peer", req.RemoteAddr),
+		slog.Int("status", status), slog.Float64("duration_seconds", took.Seconds()), slog.String("peer", req.RemoteAddr),
 	}
 	if r.Caller != nil && r.Caller.Name != "" {
 		attrs = append(attrs, slog.String("by", r.Caller.Name))
