@@ -11,7 +11,7 @@ type Explanation struct {
 	Client string `json:"client"` // the app, as project/group/app
 	// The app's namespace and service account. The service account is * if no intent specifies it.
 	Identity string `json:"identity,omitempty"`
-	Cluster  string `json:"cluster"` // the client's cluster
+	Cluster  string `json:"cluster"` // the client's cluster; with `callers`, the one whose hops are shown
 	// The path of the service or external service. Omitted for an undeclared host.
 	Service  intent.Path `json:"service,omitempty"`
 	Host     string      `json:"host"`             // the host name in the query, or else the global name of the service
@@ -21,6 +21,10 @@ type Explanation struct {
 	Path     string      `json:"path,omitempty"`   // the request path, if proxies can see it
 
 	Outcome
+	// The client's clusters by their outcome, if the query names no cluster and the client runs on several. The verdict
+	// is then allowed or refused only if all of them agree.
+	Callers       []CallerAccess `json:"callers,omitempty"`
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 	// YAML that would allow the call: a `clients` list with one entry to add to the service's document or to replace
 	// in it, or the document of a new external service. It never removes access.
 	Document string `json:"document,omitempty"`
@@ -47,6 +51,14 @@ type Outcome struct {
 // IsPassable reports whether the call is allowed, or whether nothing but its method and path can refuse it.
 func (o *Outcome) IsPassable() bool {
 	return o.Verdict == VerdictAllowed || (o.Verdict == VerdictUnknown && o.Cause == CauseDependsOnRequest)
+}
+
+// Label returns the verdict for display. It is "some requests" if only the method and the path are unknown.
+func (o *Outcome) Label() string {
+	if o.Verdict == VerdictUnknown && o.IsPassable() {
+		return "some requests"
+	}
+	return string(o.Verdict)
 }
 
 // Severity orders outcomes: it is 0 for a passable call, 1 for any other unknown verdict, and 2 for a refused call.
@@ -207,6 +219,7 @@ const (
 	CauseUnknownRevision  Cause = "UnknownRevision"  // a cluster's revision is no longer in the history
 	CauseUnverified       Cause = "Unverified"       // a cluster may use any of several revisions, and their verdicts differ
 	CauseDisconnected     Cause = "Disconnected"     // the call is between two clusters, and one of them is disconnected from the hub
+	CauseDiffersByCluster Cause = "DiffersByCluster" // the client's clusters have different verdicts
 	CauseTooManyClusters  Cause = "TooManyClusters"  // the call may reach more cluster classes than one response evaluates
 )
 

@@ -598,6 +598,41 @@ func TestWhyExternalServices(t *testing.T) {
 	s.check("till https://mq.example.com/", "allowed SharedIdentity")
 }
 
+// TestWhySeveralClusters revokes calls that stay inside each of three clusters, while one of them is offline.
+func TestWhySeveralClusters(t *testing.T) {
+	s := newWhySession(t)
+	const read, write = "frontend catalog GET /items/7", "frontend catalog PUT /items/7"
+	place := func(clusters string) {
+		s.write("Group prod: {placements: [{apps: [catalog, frontend], clusters: [" + clusters + "]}]}")
+	}
+	place("center, shop-1, shop-2")
+	s.ask(read, "unknown NotAcknowledged")
+	s.confirm()
+	s.ask(read, "allowed Client")
+	s.ask("frontend catalog", "unknown DependsOnRequest")
+	s.check("frontend http://catalog:8080/items/7", "allowed Client")
+	s.check("frontend pay.example:443", "unknown UndeclaredHost")
+	s.check(write, "refused NoMatchingRule")
+
+	s.write("Client catalog/frontend: {allow: [PUT /items/*]}")
+	s.confirm("center", "shop-1")
+	s.ask(read, "unknown DiffersByCluster")
+	s.check(read+" --on shop-1", "refused NoMatchingRule")
+	if e := s.check("frontend catalog", "unknown DependsOnRequest"); e.Message != "the allowed requests differ by cluster" {
+		t.Errorf("without a request, the answer is %q", e.Message)
+	}
+
+	// The offline cluster still runs both apps, whatever the latest placements say.
+	place("center")
+	s.confirm("center", "shop-1")
+	s.check(read, "unknown DiffersByCluster")
+	s.run("cluster quarantine shop-2")
+	s.check(read, "unknown DiffersByCluster")
+	s.run("cluster release shop-2")
+	s.confirm()
+	s.check(read, "refused NoMatchingRule")
+}
+
 // TestWhyOutdatedClusters covers calls where one of the two clusters has not received a change yet.
 func TestWhyOutdatedClusters(t *testing.T) {
 	s := newWhySession(t)

@@ -771,6 +771,7 @@ Cause:
     - UnknownRevision
     - Unverified
     - Disconnected
+    - DiffersByCluster
     - TooManyClusters
     - NoDNSCapture
     - NoReadyPod
@@ -861,6 +862,8 @@ Cause:
     - `Unverified`: a cluster may use any of several revisions, and their verdicts differ.
 
     - `Disconnected`: the call is between two clusters, and one of them is disconnected from the hub.
+
+    - `DiffersByCluster`: the client's clusters have different verdicts.
 
     - `TooManyClusters`: the call may reach more cluster classes than one response evaluates.
 
@@ -1569,7 +1572,7 @@ Explanation:
       description: The app's namespace and service account. The service account is * if no intent specifies it.
     cluster:
       type: string
-      description: The client's cluster.
+      description: The client's cluster; with `callers`, the one whose hops are shown.
     service:
       type: string
       description: The path of the service or external service. Omitted for an undeclared host.
@@ -1602,6 +1605,15 @@ Explanation:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    callers:
+      items:
+        $ref: '#/components/schemas/CallerAccess'
+      type: array
+      description: The client's clusters by their outcome, if the query names no cluster and the client runs on several. The verdict is then allowed or refused only if all of them agree.
+    clusterGroups:
+      items:
+        $ref: '#/components/schemas/ClusterGroup'
+      type: array
     document:
       type: string
       description: 'YAML that would allow the call: a `clients` list with one entry to add to the service''s document or to replace in it, or the document of a new external service. It never removes access.'

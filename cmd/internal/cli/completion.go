@@ -53,6 +53,17 @@ func (r *Resolver) Complete(cmd *cobra.Command, args []string, typed string) (wo
 	return words, completionDirective
 }
 
+// CompleteClients completes the names of clients without their services, which are usually the names of their apps.
+func (r *Resolver) CompleteClients(cmd *cobra.Command, typed string) (names []string, _ cobra.ShellCompDirective) {
+	for _, p := range r.listPaths(cmd.Context(), r.Reference(intent.KindClient, typed)) {
+		if strings.HasPrefix(p.Name(), typed) {
+			names = append(names, p.Name())
+		}
+	}
+	slices.SortFunc(names, natural.Compare)
+	return slices.Compact(names), completionDirective
+}
+
 // CompleteNames returns a function that completes the names of objects of the given kind.
 func (r *Resolver) CompleteNames(kind intent.Kind) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {

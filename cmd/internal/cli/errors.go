@@ -29,7 +29,7 @@ const exitHelp = `Exit codes:
   3  The hub is unreachable or temporarily unavailable. Try again.
   79 The doctor or cluster analyze command found errors.
   80 The why command found that the call is refused.
-  81 The why command could not determine whether the call is allowed.`
+  81 The why command found that the result is unknown, or differs by request or by cluster.`
 
 // usageError is an error in the command line or in an input file. No request was sent.
 type usageError struct{ err error }

@@ -28,6 +28,9 @@ an app with that name. SERVICE is the name of a service or an external service, 
 host name such as catalog.shop or api.example.com, with an optional port, or a URL. The method of a URL with a path
 defaults to GET. To list everyone who may call a service, use --callers and specify only SERVICE.
 
+Without METHOD and PATH, the answer may be "some requests", and then lists them. If the app runs on several clusters,
+the answer groups them by verdict, and shows the hops for one of them.
+
 If you don't know which call fails, specify only CLIENT. The command then lists the app's declared calls, and the calls
 from and to the app that proxies have reported as failed or refused. The exit code is that of the worst call.
 
@@ -43,9 +46,9 @@ rollouts that had reached it. Whether the cluster had acknowledged that configur
 ` + cli.MomentHelp + `
 
 Exit codes, in addition to the common ones:
-  0  The call is allowed, or --callers printed its table.
-  80 The call is refused.
-  81 The result is unknown.`
+  0  The call is allowed from all of the app's clusters, or --callers printed its table.
+  80 The call is refused from all of them.
+  81 The result is unknown, depends on the request, or differs by cluster.`
 
 func newWhy(conn *cli.Connection) *cobra.Command {
 	format := cli.FormatTable
@@ -81,6 +84,9 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			}
 			if len(args) == serviceIndex {
 				return resolver.CompleteNames(intent.KindService)(cmd, nil, typed)
+			}
+			if len(args) == 0 {
+				return resolver.CompleteClients(cmd, typed)
 			}
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		},
@@ -128,7 +134,7 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&q.Cluster, "on", "",
-		"The `cluster` that the client calls from. Required if the client runs on several clusters.")
+		"The `cluster` that the client calls from. With a service, it defaults to all of the client's clusters.")
 	cmd.Flags().IntVar(&q.Port, "port", 0, "The `port` of the service. Defaults to its main port.")
 	cmd.Flags().BoolVar(&listsCallers, "callers", false, "List who may call the service.")
 	conn.AddAtFlag(cmd)
@@ -181,15 +187,23 @@ func writeLine(w io.Writer, format string, args ...any) {
 }
 
 func writeExplanation(w io.Writer, e *response.Explanation) {
-	call := fmt.Sprintf("%s on %s calls %s:%d %s %s", e.Client, intent.FormatClusters(e.Cluster), e.Host, e.Port, e.Method, e.Path)
+	caller := e.Client
+	if len(e.Callers) == 0 {
+		caller += " on " + intent.FormatClusters(e.Cluster)
+	}
+	call := fmt.Sprintf("%s calls %s:%d %s %s", caller, e.Host, e.Port, e.Method, e.Path)
 	writeLine(w, "%s", strings.TrimSpace(call))
 
 	// If a cluster has acknowledged nothing, the intents are the only evidence, so their result comes first.
 	isUnverified := e.Cause == response.CauseNotAcknowledged && e.Pending != nil
 	if isUnverified {
 		intended := e.Pending.Outcome
-		intended.Verdict += " by the intents"
+		intended.Verdict = response.Verdict(intended.Label() + " by the intents")
+		if len(e.Callers) > 0 { // the intents may treat the other clusters differently
+			intended.Verdict += response.Verdict(" on " + intent.FormatClusters(e.Cluster))
+		}
 		writeOutcome(w, &intended)
+		writeCallingClusters(w, e)
 		fmt.Fprintln(w)
 		writeLine(w, "The real call may behave differently: %s.", e.Message)
 		if !slices.ContainsFunc(e.Clusters, hasEvidence) { // each hop would only repeat the caveat
@@ -198,9 +212,13 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 		writeLine(w, "%s", e.Fix)
 	} else {
 		writeOutcome(w, &e.Outcome)
+		writeCallingClusters(w, e)
 	}
 
 	fmt.Fprintln(w)
+	if len(e.Callers) > 0 {
+		writeLine(w, "The call from %s (for another cluster, use --on):", intent.FormatClusters(e.Cluster))
+	}
 	destinations, uneventful := splitDestinations(e)
 	writeHops(w, destinations)
 	var notes []string
@@ -221,6 +239,18 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 
 	if !isUnverified && e.Pending != nil {
 		writePendingCall(w, e.Pending)
+	}
+}
+
+func writeCallingClusters(w io.Writer, e *response.Explanation) {
+	if len(e.Callers) == 0 {
+		return
+	}
+	fmt.Fprintln(w)
+	cli.WriteRow(w, "CLUSTERS", "VERDICT", "DETAIL")
+	for _, c := range mergeCallers(e.Callers) {
+		verdict, detail := describeOutcome(&c.Outcome, c.Pending)
+		cli.WriteRow(w, cli.DescribeClusters(e.ClusterGroups, c.Clusters), verdict, detail)
 	}
 }
 
@@ -276,7 +306,7 @@ func writeHops(w io.Writer, destinations []response.Destination) {
 			if hop.Kind == response.HopRoute && d.Alike > 0 {
 				hop.Message += fmt.Sprintf(" (and to %d more clusters like it)", d.Alike)
 			}
-			cli.WriteRow(w, hop.Kind, intent.FormatClusters(hop.Cluster), hop.Verdict, hop.Message)
+			cli.WriteRow(w, hop.Kind, intent.FormatClusters(hop.Cluster), hop.Label(), hop.Message)
 			if hop.Probe != nil {
 				cli.WriteRow(w, " ", " ", " ", hop.Probe.Message)
 			}
@@ -314,7 +344,7 @@ func writePendingCall(w io.Writer, pending *response.PendingCall) {
 }
 
 func writeOutcome(w io.Writer, o *response.Outcome) {
-	writeLine(w, "%s (%s): %s", o.Verdict, o.Cause, o.Message)
+	writeLine(w, "%s (%s): %s", o.Label(), o.Cause, o.Message)
 	if name := document.Name(o.DecidedBy); o.DecidedBy != "" && !strings.Contains(o.Message, name) {
 		writeLine(w, "Decided by: %s", name)
 	}
@@ -323,40 +353,44 @@ func writeOutcome(w io.Writer, o *response.Outcome) {
 	}
 }
 
-func writeCallers(w io.Writer, callers *response.Callers) {
-	cli.WriteRow(w, "CLIENT", "IDENTITY", "CLUSTERS", "PORT", "VERDICT", "DETAIL")
-	// The hub has a row for each cluster that has acknowledged nothing, but these rows look alike.
+// mergeCallers merges the rows that look alike. The hub has a row for each cluster that has acknowledged nothing.
+func mergeCallers(rows []response.CallerAccess) (merged []response.CallerAccess) {
 	otherCells := func(c response.CallerAccess) string {
 		verdict, detail := describeOutcome(&c.Outcome, c.Pending)
 		return fmt.Sprintln(c.Client, c.Identity, c.Port, verdict, detail)
 	}
-	for _, alike := range cli.GroupBy(callers.Callers, otherCells) {
+	for _, alike := range cli.GroupBy(rows, otherCells) {
 		var clusters []string
 		for _, c := range alike {
 			clusters = append(clusters, c.Clusters...)
 		}
-		c := alike[0]
+		alike[0].Clusters = clusters
+		merged = append(merged, alike[0])
+	}
+	return merged
+}
+
+func writeCallers(w io.Writer, callers *response.Callers) {
+	cli.WriteRow(w, "CLIENT", "IDENTITY", "CLUSTERS", "PORT", "VERDICT", "DETAIL")
+	for _, c := range mergeCallers(callers.Callers) {
 		name := c.Client
 		if name == response.AnyClient {
 			name = "any other app"
 		}
 		verdict, detail := describeOutcome(&c.Outcome, c.Pending)
-		cli.WriteRow(w, name, c.Identity, cli.DescribeClusters(callers.ClusterGroups, clusters), c.Port, verdict, detail)
+		cli.WriteRow(w, name, c.Identity, cli.DescribeClusters(callers.ClusterGroups, c.Clusters), c.Port, verdict, detail)
 	}
 	writeNotes(w, callers.Notes)
 }
 
-// describeOutcome returns the table cells for a call without a method and a path. pending may be nil.
+// describeOutcome returns the table cells for a call. pending may be nil.
 func describeOutcome(o, pending *response.Outcome) (verdict, detail string) {
-	verdict = string(o.Verdict)
 	detail = o.Message
 	switch {
-	case o.Cause == response.CauseDependsOnRequest:
-		verdict = "listed calls"
 	case o.Cause == response.CauseNotAcknowledged && pending != nil:
 		detail = pending.Message + " (according to the intents; a cluster has not acknowledged them yet)"
 	case pending != nil:
 		detail += "; after the pending changes, " + pending.Message
 	}
-	return verdict, detail
+	return o.Label(), detail
 }

@@ -33,13 +33,13 @@ func TestExplanationOfManyDestinations(t *testing.T) {
 	const want = `p/g/office on dc calls printer:80
 allowed (Client): yes
 
-HOP      CLUSTER   VERDICT   DETAIL
-policy   shop-0    allowed   yes
-policy   shop-3    refused   no
-policy   shop-5    allowed   yes
-policy   shop-7    allowed   yes
-policy   shop-8    allowed   yes
-policy   shop-9    unknown   only GET
+HOP      CLUSTER   VERDICT         DETAIL
+policy   shop-0    allowed         yes
+policy   shop-3    refused         no
+policy   shop-5    allowed         yes
+policy   shop-7    allowed         yes
+policy   shop-8    allowed         yes
+policy   shop-9    some requests   only GET
 
 Nothing refuses the call on its way to 4 clusters (shop-1 and others). To see these hops, use -o yaml.
 shop-0 has acknowledged its current configuration. Health: Healthy.

@@ -39,13 +39,7 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 			}
 		}
 	}
-	states := []*state.State{in.latest} // a cluster that is behind may still admit a revoked client
-	serverClasses, _ := in.divideByAcknowledged(servers)
-	for _, class := range serverClasses {
-		if st := in.acknowledgedState(class[0]); !slices.Contains(states, st) {
-			states = append(states, st)
-		}
-	}
+	states := in.statesOfServers(service)
 	out := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}
 	traces := 0
 	candidates := in.findCandidates(service, states, servers)
@@ -56,10 +50,7 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		if q.Cluster != "" {
 			c.clusters = state.CommonClusters(c.clusters, []intent.Path{q.Cluster})
 		}
-		classes, rest := in.divideByAcknowledged(c.clusters)
-		for _, st := range states {
-			classes = in.refine(classes, st)
-		}
+		classes, rest := in.divideCallers(c.clusters, states)
 		traces += len(classes) * len(ports)
 		if traces > maxCallerTraces {
 			return nil, ErrTooLarge
@@ -75,6 +66,31 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		}
 	}
 	return out, nil
+}
+
+// statesOfServers returns the latest State, and those that the service's clusters have acknowledged. A cluster that is behind
+// may still admit a revoked client.
+func (in *callQuery) statesOfServers(s *subject) []*state.State {
+	states := []*state.State{in.latest}
+	if s.isExternal() {
+		return states
+	}
+	classes, _ := in.divideByAcknowledged(s.known.ServerClusters(s.service))
+	for _, class := range classes {
+		if st := in.acknowledgedState(class[0]); !slices.Contains(states, st) {
+			states = append(states, st)
+		}
+	}
+	return states
+}
+
+// divideCallers is like [callQuery.divideByAcknowledged], but the clusters of a class are also equivalent in all of states.
+func (in *callQuery) divideCallers(clusters []intent.Path, states []*state.State) (classes [][]intent.Path, rest []intent.Path) {
+	classes, rest = in.divideByAcknowledged(clusters)
+	for _, st := range states {
+		classes = in.refine(classes, st)
+	}
+	return classes, rest
 }
 
 // A candidate is an app that may be able to call a service.
@@ -131,29 +147,13 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 // addCallerRows adds a row for each distinct outcome of c's calls. rest lists the clusters that are not
 // evaluated.
 func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *candidate, classes [][]intent.Path, rest []intent.Path) {
-	type rowKey struct {
-		identity        string
-		actual, pending response.Outcome
-	}
-	var order []rowKey
-	clusters := map[rowKey][]intent.Path{}
-	add := func(key rowKey, members []intent.Path) {
-		if clusters[key] == nil {
-			order = append(order, key)
-		}
-		clusters[key] = append(clusters[key], members...)
-	}
-
+	var rows callerRows
 	for _, class := range classes {
 		s := *service
 		s.app = c.app
 		s.cluster = class[0]
 		in.describeApp(&s)
 		e, intended := in.explain(&s)
-		key := rowKey{identity: e.Identity, actual: e.Outcome}
-		if e.Pending != nil && e.Pending.Outcome != e.Outcome {
-			key.pending = e.Pending.Outcome
-		}
 
 		isRefusedOrPending := e.Verdict == response.VerdictRefused || e.Cause == response.CauseNotAcknowledged
 		isRefused := intended.result.Verdict == response.VerdictRefused && isRefusedOrPending
@@ -162,19 +162,54 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 			isRefused = withoutFacts.run().result.Verdict == response.VerdictRefused
 		}
 		if c.isDeclared || !isRefused {
-			add(key, class)
+			rows.add(keyOfRow(e), class)
 		}
 	}
-	if len(rest) > 0 {
-		add(rowKey{actual: tooManyClusters}, rest)
-	}
+	rows.add(rowKey{actual: tooManyClusters}, rest)
+	out.Callers = append(out.Callers, rows.list(service.known, &out.ClusterGroups, c.app.fullName(), service.port.Port)...)
+}
 
-	for _, key := range order {
-		row := response.CallerAccess{Client: c.app.fullName(), Identity: key.identity, Port: service.port.Port, Outcome: key.actual}
-		row.Clusters = service.known.NameClusters(&out.ClusterGroups, sorted.Unique(clusters[key]))
+// callerRows groups the clusters of one app by the outcome of its call. The zero value is ready to use.
+type callerRows struct {
+	order    []rowKey
+	clusters map[rowKey][]intent.Path
+}
+
+type rowKey struct {
+	identity        string
+	actual, pending response.Outcome
+}
+
+func keyOfRow(e *response.Explanation) rowKey {
+	key := rowKey{identity: e.Identity, actual: e.Outcome}
+	if e.Pending != nil && e.Pending.Outcome != e.Outcome {
+		key.pending = e.Pending.Outcome
+	}
+	return key
+}
+
+func (r *callerRows) add(key rowKey, members []intent.Path) {
+	if len(members) == 0 {
+		return
+	}
+	if r.clusters == nil {
+		r.clusters = map[rowKey][]intent.Path{}
+	}
+	if r.clusters[key] == nil {
+		r.order = append(r.order, key)
+	}
+	r.clusters[key] = append(r.clusters[key], members...)
+}
+
+// list returns the rows, and appends the groups of clusters that they name to groups.
+func (r *callerRows) list(st *state.State, groups *[]response.ClusterGroup, client string, port int) (rows []response.CallerAccess) {
+	for _, key := range r.order {
+		row := response.CallerAccess{Client: client, Identity: key.identity, Port: port, Outcome: key.actual}
+		row.Clusters = st.NameClusters(groups, sorted.Unique(r.clusters[key]))
 		if key.pending.Verdict != "" {
 			row.Pending = &key.pending
 		}
-		out.Callers = append(out.Callers, row)
+		rows = append(rows, row)
 	}
+	return rows
 }

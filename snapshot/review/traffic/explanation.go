@@ -14,6 +14,14 @@ import (
 // Explain reports whether a call succeeds, and why. If q is invalid, it returns an [intent.Error].
 func Explain(ctx context.Context, sources QueryContext, q Question) (*response.Explanation, error) {
 	in := newCallQuery(sources)
+	if q.Cluster == "" {
+		return in.explainEverywhere(ctx, q)
+	}
+	return in.explainOnCluster(ctx, q)
+}
+
+// explainOnCluster explains the call from q.Cluster, or from the app's only cluster.
+func (in *callQuery) explainOnCluster(ctx context.Context, q Question) (*response.Explanation, error) {
 	s, err := in.newSubject(&q)
 	if err != nil {
 		return nil, err

@@ -22,7 +22,7 @@ type Question struct {
 	Client       string      // an app or a client of the service, optionally prefixed with "group/"; or [response.AnyClient]
 	Service      intent.Path // a service or external service, which may have been deleted; "" if Host is set
 	Host         string      // a service's global name or Kubernetes name, or a host outside the mesh
-	Cluster      intent.Path // the client's cluster; may be "" if the client runs on only one
+	Cluster      intent.Path // the client's cluster; "" for all of its clusters
 	Port         int         // 0 for the service's main port
 	Method, Path string      // set both or neither
 }
@@ -195,16 +195,20 @@ func (in *callQuery) lastStateWith(p intent.Path) *state.State {
 	return in.State
 }
 
-// newSubject resolves q to a call.
-func (in *callQuery) newSubject(q *Question) (*subject, error) {
+// findCall returns a subject with the service and the app that the user asked about, and without a cluster.
+func (in *callQuery) findCall(q *Question) (*subject, error) {
 	s, err := in.findService(q)
+	if err == nil && q.Client != response.AnyClient {
+		s.app, err = in.findApp(s, q.Client)
+	}
+	return s, err
+}
+
+// newSubject resolves q to a call from one cluster.
+func (in *callQuery) newSubject(q *Question) (*subject, error) {
+	s, err := in.findCall(q)
 	if err != nil {
 		return nil, err
-	}
-	if q.Client != response.AnyClient {
-		if s.app, err = in.findApp(s, q.Client); err != nil {
-			return nil, err
-		}
 	}
 	s.cluster = q.Cluster
 	if s.cluster == "" {
@@ -220,7 +224,8 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 	if in.latest.Get(s.cluster) == nil {
 		return nil, intent.Errorf(intent.NotFound, "%s not found", document.Name(s.cluster))
 	}
-	if in.isForeign(s) && !s.isAppPlaced() { // otherwise the user could probe each cluster for the service
+	// A client must not be able to probe each cluster for another project's service.
+	if in.isForeign(s) && !s.isAppPlaced() && !in.wasAppPlaced(s, s.cluster) {
 		return nil, intent.Errorf(intent.NotFound, "app %s is not placed on %s", s.app.fullName(), document.Name(s.cluster))
 	}
 	in.describeApp(s)

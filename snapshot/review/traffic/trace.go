@@ -168,7 +168,8 @@ func (t *trace) addDestination(leg Leg, d response.Destination) (result response
 			result = hop
 			break
 		}
-		if result.Verdict != response.VerdictUnknown && (hop.Cause != "" || result.Cause == "") {
+		isFirstCause := result.Verdict != response.VerdictUnknown && (hop.Cause != "" || result.Cause == "")
+		if isFirstCause || (result.IsPassable() && !hop.IsPassable()) {
 			result = hop
 		}
 	}

@@ -8,14 +8,12 @@ import { nameOf } from './intents.js';
 const anyClient = '*';
 const looks = { allowed: ['InSync', 'check'], refused: ['Failed', 'cross'], unknown: ['Pending', 'question'] };
 
-/** Returns a badge that shows a verdict as a word, an icon and a color. */
-export function verdictBadge(verdict) {
-  const [color, sign] = looks[verdict] ?? looks.unknown;
-  return h(`span.badge.${color}`, icon(sign), sentence(verdict));
+/** Returns a badge that shows an outcome's verdict as a word, an icon and a color. */
+export function outcomeBadge({ verdict, cause }) {
+  const isSome = cause === 'DependsOnRequest';
+  const [color, sign] = looks[isSome ? 'allowed' : verdict] ?? looks.unknown;
+  return h(`span.badge.${color}`, icon(sign), isSome ? 'Some requests' : sentence(verdict));
 }
-
-/** Returns the badge for the outcome of a call without a method and a path. */
-export const outcomeBadge = ({ verdict, cause }) => (cause === 'DependsOnRequest' ? h('span.badge.InSync', icon('check'), 'Some requests') : verdictBadge(verdict));
 
 /** Formats a message from the hub as a sentence. A message that starts with an app's name is not capitalized. */
 export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|rule) /, sentence).replace(/[^.]$/, '$&.');
@@ -26,22 +24,22 @@ export const whyURL = (question) => `/ui/why?${toQuery(question)}`;
 /** Reads the callers of the service with a qualified name. */
 export const readCallers = (service, signal) => get(`/v2/callers?${toQuery({ service })}`, signal);
 
-function callerRow(row, { service, clusterGroups = [] }) {
+function callerRow(row, { service, host, method, path, clusterGroups = [] }) {
   const { client, port, message, pending } = row;
   const groupOf = (text) => clusterGroups.find(({ name }) => name === text);
   const cluster = groupOf(row.clusters[0])?.clusters[0] ?? row.clusters[0];
   return h('tr',
-    h('th', { scope: 'row' }, client === anyClient ? 'Any other app' : h('a', { href: whyURL({ client, service: nameOf(service), cluster: cluster && shortName(cluster), port }) }, client)),
+    h('th', { scope: 'row' }, client === anyClient ? 'Any other app' : h('a', { href: whyURL({ client, service: service ? nameOf(service) : host, cluster: cluster && shortName(cluster), port, method, path }) }, client)),
     h('td', row.clusters.map((name) => (groupOf(name) ? clusterGroup(groupOf(name)) : h('div', shortName(name))))),
     h('td', port),
     h('td', outcomeBadge(row)),
     h('td.words', describe(message), pending && h('p.faint', 'After the pending changes: ', describe(pending.message))));
 }
 
-/** Shows the result of readCallers. Each client links to the explanation of its call. */
-export function callersPanel(answer) {
-  return panel('Callers', answer.callers.length
-    ? table(`Callers of ${answer.host}`, ['Client', 'Clusters', 'Port', 'Verdict', 'Reason'], answer.callers.map((row) => callerRow(row, answer)))
+/** Shows the result of readCallers, or the clusters in an explanation. Each client links to the explanation of its call. */
+export function callersPanel(answer, title = 'Callers') {
+  return panel(title, answer.callers.length
+    ? table(`${title} of ${answer.host}`, ['Client', 'Clusters', 'Port', 'Verdict', 'Reason'], answer.callers.map((row) => callerRow(row, answer)))
     : h('p.faint', 'This service has no callers.'),
   h('p.hint', 'This table is based on the configuration that the clusters have acknowledged, and on the facts that they report. Select a client to see each hop of its call.'));
 }

@@ -1,7 +1,7 @@
 // The Why page, which explains whether a call is allowed. The URL contains the whole query, so it can be shared.
 
 import { get } from './api.js';
-import { callersPanel, describe, readCallers, verdictBadge, whyURL } from './callers.js';
+import { callersPanel, describe, outcomeBadge, readCallers, whyURL } from './callers.js';
 import { clusterLink, qualifiedName, shortName } from './clusternames.js';
 import { count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { badge } from './fleet.js';
@@ -47,7 +47,7 @@ function questionForm(question, { signal, go }) {
       value: shownService, required: true, list: 'services',
       onfocus: () => readServices().then((all) => offer(services, all.map(fullName)), () => {}), // submit shows the error
     }),
-    field('cluster', "Client's cluster", { list: 'clusters', onfocus: () => offer(clusters, [...fleet.clusters.keys()]) }),
+    field('cluster', "Client's cluster", { placeholder: 'all', list: 'clusters', onfocus: () => offer(clusters, [...fleet.clusters.keys()]) }),
     field('port', 'Port', { type: 'number', min: 1, max: 65535 }),
     field('method', 'Method', { placeholder: 'any' }),
     field('path', 'Path', { placeholder: 'any' }),
@@ -58,7 +58,7 @@ const decider = ({ decidedBy }) => decidedBy && h('p.faint', 'Decided by ', inte
 
 const hopTable = (label, hops) => table(label, ['Hop', 'Cluster', 'Verdict', 'Reason'], hops.map((hop) => h('tr',
   h('th', { scope: 'row' }, hop.kind === 'tls' ? 'TLS' : sentence(hop.kind)), h('td', hop.cluster && clusterLink(hop.cluster)),
-  h('td', verdictBadge(hop.verdict)), h('td.words', describe(hop.message), decider(hop)))));
+  h('td', outcomeBadge(hop)), h('td.words', describe(hop.message), decider(hop)))));
 
 function describeDestination({ cluster, alike, version, failover }) {
   return [
@@ -77,7 +77,7 @@ function describeAcknowledgment({ cluster, revision, receivedRevision, current, 
 function verdictSection(e) {
   const call = [e.method, `${e.host}${e.port ? `:${e.port}` : ''}${e.path ?? ''}`].filter(Boolean).join(' ');
   return h('section.panel', { 'aria-labelledby': 'verdict' },
-    h('h2', { id: 'verdict' }, verdictBadge(e.verdict), ` ${e.client} on ${shortName(e.cluster ?? '')} calls ${call}`),
+    h('h2', { id: 'verdict' }, outcomeBadge(e), ` ${e.client}${e.callers ? '' : ` on ${shortName(e.cluster ?? '')}`} calls ${call}`),
     h('p', describe(e.message)), decider(e), e.fix && h('p', h('b', 'Fix: '), e.fix),
     e.notes?.map((note) => h('p.notice.warned', icon('warning'), h('span', describe(note)))));
 }
@@ -91,9 +91,10 @@ function suggestionPanel(suggestion) {
 
 function explanationPanels(e) {
   return [
-    e.destinations.length > 0 && panel('Hops', e.destinations.map((to) => [h('h3', describeDestination(to)), hopTable(describeDestination(to), to.hops)]),
+    e.callers && callersPanel(e, 'Calling clusters'),
+    e.destinations.length > 0 && panel(e.callers ? `Hops from ${shortName(e.cluster)}` : 'Hops', e.destinations.map((to) => [h('h3', describeDestination(to)), hopTable(describeDestination(to), to.hops)]),
       e.omitted > 0 && h('p.faint', `The call may reach ${count(e.omitted, 'other cluster')}.`)),
-    e.pending && panel('After the pending changes', h('p', verdictBadge(e.pending.verdict), ' ', describe(e.pending.message)),
+    e.pending && panel('After the pending changes', h('p', outcomeBadge(e.pending), ' ', describe(e.pending.message)),
       e.pending.hops?.length > 0 && hopTable('Hops that change', e.pending.hops)),
     e.document && suggestionPanel(e.document),
     e.clusters.length > 0 && panel('Acknowledged configuration', h('ul', e.clusters.map(describeAcknowledgment))),

@@ -1,0 +1,116 @@
+package traffic
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// callingClusters returns the clusters on which the subject's app is placed, now or in the configuration that they still have.
+// It includes quarantined clusters, which keep allowing their own calls.
+func (in *callQuery) callingClusters(s *subject) []intent.Path {
+	placed := s.clustersOf(s.known, &s.app)
+	group := s.known.Get(s.app.group)
+	if group == nil {
+		return placed
+	}
+	var others []intent.Path
+	for record := range in.latest.List(intent.KindCluster, "") {
+		if !contains(placed, record.Path) && !record.IsRetired() {
+			others = append(others, record.Path)
+		}
+	}
+	in.loadRevisions(others...)
+
+	revisions := map[intent.Revision]bool{}
+	others = slices.DeleteFunc(others, func(cluster intent.Path) bool {
+		revision := in.confirmations[cluster].Revision
+		hasSamePlacements := revision >= max(group.Revision(), in.latest.Get(cluster).Revision()) && len(in.latest.ActiveRollouts()) == 0
+		if revision == 0 || hasSamePlacements {
+			return true
+		}
+		isOverLimit := !revisions[revision] && len(revisions) >= maxRevisions
+		if isOverLimit || in.evidenceOf(cluster).Message != "" { // the app may have run there
+			return in.isForeign(s) // see newSubject
+		}
+		revisions[revision] = true
+		return !in.wasAppPlaced(s, cluster)
+	})
+	isDeleted := func(cluster intent.Path) bool { return in.latest.Get(cluster) == nil }
+	return slices.DeleteFunc(slices.Clone(state.UniteClusters(placed, others)), isDeleted)
+}
+
+// wasAppPlaced reports whether the configuration that a cluster has acknowledged places the subject's app on it.
+func (in *callQuery) wasAppPlaced(s *subject, cluster intent.Path) bool {
+	return contains(s.clustersOf(in.acknowledgedState(cluster), &s.app), cluster)
+}
+
+// explainEverywhere explains a call from each cluster that runs the app. It shows the hops for the rarest verdict, because that
+// is usually the one in question.
+func (in *callQuery) explainEverywhere(ctx context.Context, q Question) (*response.Explanation, error) {
+	s, err := in.findCall(&q)
+	if err != nil {
+		return nil, err
+	}
+	clusters := in.callingClusters(s)
+	if len(clusters) <= 1 {
+		q.Cluster = cmp.Or(clusters...)
+		return in.explainOnCluster(ctx, q)
+	}
+
+	classes, rest := in.divideCallers(clusters, in.statesOfServers(s))
+	classes, tooMany := in.divideByFacts(classes, maxCallerTraces)
+	var rows callerRows
+	in.isList = true
+	for _, class := range classes {
+		q.Cluster = class[0]
+		onCluster, err := in.newSubject(&q)
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return nil, err
+		}
+		e, _ := in.explain(onCluster)
+		if in.isForeign(onCluster) {
+			e = redactExplanation(e)
+		}
+		rows.add(keyOfRow(e), class)
+	}
+	in.isList = false
+	rows.add(rowKey{actual: tooManyClusters}, append(rest, tooMany...))
+
+	counts := map[string]int{}
+	for key, members := range rows.clusters {
+		counts[key.actual.Label()] += len(members)
+	}
+	rarest := slices.MinFunc(rows.order, func(a, b rowKey) int { return counts[a.actual.Label()] - counts[b.actual.Label()] })
+	q.Cluster = rows.clusters[rarest][0]
+	e, err := in.explainOnCluster(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+
+	e.Callers = rows.list(s.known, &e.ClusterGroups, e.Client, e.Port)
+	if len(counts) > 1 {
+		e.Outcome = unknown(response.CauseDiffersByCluster, "", e.Fix, "the verdict differs by cluster: %s", describeCounts(counts))
+	}
+	hasOtherRequests := func(key rowKey) bool { return key.actual.Message != e.Message }
+	if e.Cause == response.CauseDependsOnRequest && slices.ContainsFunc(rows.order, hasOtherRequests) {
+		e.Message = "the allowed requests differ by cluster"
+	}
+	return e, nil
+}
+
+// describeCounts returns a text such as "allowed on 1, refused on 299".
+func describeCounts(clustersByVerdict map[string]int) string {
+	var parts []string
+	for verdict, count := range clustersByVerdict {
+		parts = append(parts, fmt.Sprint(verdict, " on ", count))
+	}
+	slices.Sort(parts)
+	return strings.Join(parts, ", ")
+}
