@@ -165,12 +165,17 @@ diagrams: ## Regenerate the diagrams in the documentation. Requires Graphviz.
 
 ALL_TESTS := lint lint-system-tests check-generated docs test test-controller test-long test-linearizability test-simulation test-alerts test-arm64 \
   test-istiod test-traffic test-previous-istio test-demo test-kubernetes test-pods test-emco test-console test-contract test-integrations test-faults \
-  test-benchmarks
+  test-benchmarks check-results
+
+# The nightly workflow runs each of these targets in its own job.
+.PHONY: list-tests
+list-tests:
+	@echo $(filter-out check-results,$(ALL_TESTS))
 
 .PHONY: test-all
 test-all: build-gotestsum install-kubernetes ## Run all tests at full length, with new seeds. Requires Linux and root. Takes about four hours on two cores.
 	rm -rf $(BIN)/results && mkdir $(BIN)/results
-	@TEST_RESULTS=$(BIN)/results ./tools/timed-make.sh $(ALL_TESTS) check-results
+	@TEST_RESULTS=$(BIN)/results ./tools/timed-make.sh $(ALL_TESTS)
 
 .PHONY: test-long
 test-long: ## Run the tests in PACKAGES at full length, with new seeds and the race detector. Requires a C compiler.

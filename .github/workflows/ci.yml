@@ -13,6 +13,7 @@ permissions:
 
 jobs:
   test:
+    if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
@@ -28,11 +29,7 @@ jobs:
           init-shell: none
       # The tests create network namespaces and run a kubelet, so they need root.
       - name: Run the presubmit checks
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
         run: sudo --preserve-env env "PATH=$PATH" .ci/run
-      - name: Run all tests
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: sudo --preserve-env env "PATH=$PATH" make test-all
 
   vulnerabilities:
     runs-on: ubuntu-24.04
