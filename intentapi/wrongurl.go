@@ -21,7 +21,9 @@ const maxGuessLength = 512
 func rejectPath(r *request) (*rest.Response, error) {
 	url := r.Gin.Request.URL.EscapedPath()
 	detail := "path not found; see /docs for the available paths"
-	if hint := explainEntryList(url); hint != "" {
+	if path.Clean(url) == "/v2" {
+		detail = "path not found: begin with GET /v2/status or POST /v2/apply, or see /docs for all paths"
+	} else if hint := explainEntryList(url); hint != "" {
 		detail = "path not found: " + hint
 	} else if meant := r.guessURL(url); meant != "" {
 		detail = "path not found: did you mean " + meant + "?"

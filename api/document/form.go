@@ -48,13 +48,13 @@ var (
 var Forms = []Form{
 	newForm[v1.Cluster](intent.KindCluster, clusterNameScope),
 	newForm[v1.Project](intent.KindProject, nameScope),
-	newForm[v1.LogicalCloud](intent.KindLogicalCloud, projectScope, nameScope),
 	newForm[v1.Group](intent.KindGroup, projectScope, Scope{Field: "name", kind: intent.KindGroup}),
 	newForm[v1.Service](intent.KindService, projectScope, groupScope, intentNameScope),
 	newForm[v1.ExternalService](intent.KindExternalService, projectScope, groupScope, intentNameScope),
 	newForm[v1.IstioResource](intent.KindIstioResource, projectScope, groupScope, intentNameScope),
 	newForm[v1.RoleBinding](intent.KindRoleBinding, nameScope),
 	newForm[v1.Generator](intent.KindGenerator, nameScope),
+	newForm[v1.LogicalCloud](intent.KindLogicalCloud, projectScope, nameScope),
 	newForm[v1.GeneratorResult](intent.KindGeneratorResult, Scope{Field: "generator"}, clusterNameScope),
 	newForm[v1.AgentAuthority](intent.KindAgentCA),
 }

@@ -26,9 +26,9 @@ var Nouns = []Noun{
 	{intent.KindCluster, "cluster", "clusters", nil},
 	{intent.KindProject, "project", "projects", nil},
 	{intent.KindGroup, "group", "groups", nil},
-	{intent.KindLogicalCloud, "logicalcloud", "logicalclouds", nil},
 	{intent.KindRoleBinding, "rolebinding", "rolebindings", nil},
 	{intent.KindGenerator, "generator", "generators", nil},
+	{intent.KindLogicalCloud, "logicalcloud", "logicalclouds", nil},
 }
 
 // NounOf returns the noun for kind. For a kind that only Meshwright writes, the noun is the lowercased kind

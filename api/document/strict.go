@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"net/netip"
+	"path"
 	"reflect"
 	"slices"
 	"strconv"
@@ -48,7 +49,11 @@ func (d *strictDecoder) addViolation(v field.Violation) {
 func (d *strictDecoder) decode(at string, value any, out reflect.Value) {
 	switch {
 	case value == nil && out.Kind() == reflect.Slice && out.Type() != rawMessageType:
-		d.add(at, "has no value: write a list, or [] for an empty list")
+		message := "has no value: write a list"
+		if slices.Contains([]string{"clients", "allow", "deny", "routes"}, path.Base(at)) { // many other lists must not be empty
+			message += ", or [] for an empty list"
+		}
+		d.add(at, message)
 	case value == nil:
 		d.add(at, "has no value: write "+describeType(out.Type())+", or remove it")
 	case out.Kind() == reflect.Pointer:

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,6 +17,20 @@ func newHelp(conn *cli.Connection) *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND | connection | docs | PAGE]",
 		Short: "Print the help of a command, or a page of the documentation",
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, typed string) (topics []string, _ cobra.ShellCompDirective) {
+			if parent, rest, err := cmd.Root().Find(args); err == nil && len(rest) == 0 {
+				for _, child := range parent.Commands() {
+					if child.IsAvailableCommand() {
+						topics = append(topics, child.Name())
+					}
+				}
+			}
+			if len(args) == 0 {
+				topics = slices.Concat(topics, []string{"connection", "docs"}, docs.Names())
+			}
+			isOther := func(topic string) bool { return !strings.HasPrefix(topic, typed) }
+			return slices.DeleteFunc(topics, isOther), cobra.ShellCompDirectiveNoFileComp
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			w := cmd.OutOrStdout()
 			topic := strings.Join(args, " ")

@@ -197,7 +197,8 @@ func (d *parser) reject(place Place, pointer, message string) {
 // add parses one document.
 func (d *parser) add(place Place) {
 	fields, err := decodeFields(place.node)
-	if d.target != "" && fields["spec"] != nil && fields["resourceContext"] == nil {
+	hasContent := fields["spec"] != nil || fields["metadata"] != nil
+	if d.target != "" && hasContent && fields["resourceContext"] == nil {
 		document.FillIdentity(fields, d.target)
 		d.target = "" // the URL describes only the first document
 	}

@@ -20,6 +20,10 @@ func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
 	}
 }
 
+// environmentAdvice is for a copy of a group. An identity consists of a trust domain, a namespace and a service account.
+const environmentAdvice = "for another environment, use another namespace, or another hub with its own root CA; choose another " +
+	"globalName only if the groups' clusters have separate trust domains, because their apps otherwise share their identities"
+
 // checkService checks that a service intent's global name belongs only to its service, that it agrees with the
 // service's other intents, and that it has no new [state.Conflict].
 func (tx *txn) checkService(in *intent.Object) error {
@@ -42,8 +46,12 @@ func (tx *txn) checkService(in *intent.Object) error {
 	}
 	for other := range tx.next.ServicesOwningHost(host) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
-			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports",
-				host, document.Mention(other))
+			advice := "choose another globalName, or add the port to that intent's ports"
+			hasSameName := tx.next.Get(other).ServiceSpec().ServiceName == spec.ServiceName
+			if hasSameName && other.Group() != in.Path.Group() && tx.next.Namespace(other) == tx.next.Namespace(in.Path) {
+				advice = environmentAdvice
+			}
+			at.Add("host %q is claimed by %s: %s", host, document.Mention(other), advice)
 		}
 	}
 	for other := range tx.next.Lookup(state.ByEntryHost, host) {

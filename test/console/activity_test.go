@@ -48,7 +48,7 @@ func TestActivity(t *testing.T) {
 		{catalog("clients: []"), "Removed the client frontend from the service catalog"},
 		{catalog("clients: [{name: frontend, allow: []}]"), "Added the client frontend to the service catalog"},
 		{catalog("routes: [{name: slow, timeout: 1s}]"), "Removed the client frontend from the service catalog and added the route slow to it"},
-		{catalog("routes: [{name: slow, timeout: 9s}]"), "Changed timeout of the route slow from 1s to 9s on the service catalog"},
+		{catalog("routes: [{name: slow, timeout: 9s}]"), "Changed the timeout of the route slow from 1s to 9s on the service catalog"},
 		{kiosks("labels: {tier: kiosk}", ""), "Added 4 clusters"},
 		{kiosks("labels: {tier: kiosk, wave: early}", ""), "Set the label wave to early on 4 clusters"},
 		{kiosks("labels: {tier: kiosk, wave: early}", "region: region-N"), "Changed 4 clusters"},

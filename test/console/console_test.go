@@ -64,7 +64,7 @@ func TestFixCluster(t *testing.T) {
 	p.seeCall("frontend → catalog.shop.mesh.internal:8080", "Some requests")
 	p.checkAccessibility("graph")
 	p.click("Activity")
-	p.see("Changed port from 8666 to 8080 on the service catalog and changed targetPort from 8666 to 8080 on it")
+	p.see("Changed port from 8666 to 8080 on the service catalog and changed targetPort from 8666 to 8080")
 	p.see("The store is healthy")
 	p.checkAccessibility("activity")
 	p.setColors("dark")
@@ -97,7 +97,7 @@ func TestRollout(t *testing.T) {
 	p.see("wave 1 is soaking until")
 	p.see("2 in sync · 2 health unknown · 2 with evidence from acknowledgment")
 	p.expectValue("document.querySelector('.panel:has(.actions) ul')?.innerText ?? ''",
-		"Removed serviceAccount of the client frontend from the service catalog\n"+
+		"Removed the serviceAccount of the client frontend from the service catalog\n"+
 			"Changed port from 8080 to 8081 on the service catalog\nChanged targetPort from 8080 to 8081 on the service catalog")
 	p.checkAccessibility("rollout")
 	p.click("Pause")

@@ -2,8 +2,10 @@ package console
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/why"
 )
@@ -23,7 +25,7 @@ func TestWhy(t *testing.T) {
 	p.open(node.URL() + catalogPage)
 	p.see("Callers")
 	p.click("shop/prod/frontend")
-	seeVerdict("Unknown shop/prod/frontend on shop-2 calls catalog.shop.mesh.internal:8080")
+	seeVerdict("Some requests shop/prod/frontend on shop-2 calls catalog.shop.mesh.internal:8080")
 
 	p.click("Why")
 	p.do("an empty form", "document.getElementById('client')?.value === '' && document.body", "")
@@ -70,4 +72,20 @@ func TestWhy(t *testing.T) {
 	p.click("Explain")
 	p.see("Cluster none not found")
 	p.do("the error in place of the verdict", "!document.getElementById('verdict') && document.querySelector('[role=status] .refused')", "")
+}
+
+// TestWhyOnPhone finds a service on a narrow screen, and asks about a caller that runs on two clusters.
+func TestWhyOnPhone(t *testing.T) {
+	node := startExample(t)
+	fleet := testfile.Read(t, "../../deploy/example/fleet.yaml")
+	node.Run(t, strings.Replace(fleet, "clusters: [shop-2]", "clusters: [shop-1, shop-2]", 1), "apply", "-f", "-")
+	p := newPage(t, browser(t), 390, 900)
+	p.open(node.URL() + "/ui/services")
+	p.expectValue(`String(document.querySelector('.services td:last-child')?.getBoundingClientRect().right <= innerWidth)`, "true")
+
+	p.open(node.URL() + "/ui/why?client=frontend&service=service/shop/prod/catalog&method=GET&path=/items")
+	p.expectValue("document.getElementById('verdict')?.textContent", "Allowed shop/prod/frontend calls GET catalog.shop.mesh.internal:8080/items")
+	p.see("Calling clusters")
+	p.see("Hops from shop-1")
+	p.checkAccessibility("a call from several clusters")
 }

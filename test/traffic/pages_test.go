@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,7 +37,8 @@ func TestShop(t *testing.T) {
 		m.Hub.Run(t, example, "apply", "--confirm", "-f", "-")
 	}
 	place("shop-1")
-	applyExample("README.md")
+	fleet := testfile.Read(t, repository.Path(t, "deploy/example/fleet.yaml"))
+	m.Hub.Run(t, fleet[strings.LastIndex(fleet, "---\n"):], "apply", "-f", "-") // the catalog
 
 	shell := m.Hub.NewSession(t, doctest.Config{Timeout: detectionLimit})
 	shell.Replace("192.0.2.10", shop1.EastWestIP)

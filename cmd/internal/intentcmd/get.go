@@ -290,7 +290,7 @@ func (g *getter) print(cmd *cobra.Command, table response.Table) error {
 
 // printName prints KIND/NAME as one word, so that the output can be passed to other commands as arguments.
 func printName(w io.Writer, p intent.Path) {
-	fmt.Fprintln(w, document.NounOf(p.Kind()).Singular+"/"+document.FullName(p))
+	fmt.Fprintln(w, document.QualifiedName(p))
 }
 
 // printRollouts prints the rollouts at paths, or the latest rollouts if paths is nil.

@@ -89,14 +89,22 @@ func writeHistory(w io.Writer, entries []response.HistoryEntry) {
 	}
 }
 
+// maxChangeWidth limits the column CHANGE, because its widest cell pads all rows.
+const maxChangeWidth = 120
+
 // describeChange lists the fields that an update has changed, or says what a rollout did.
 func describeChange(e *response.HistoryEntry) string {
 	if e.Rollout != nil {
 		return describeRolloutUpdate(e.Rollout)
 	}
 	var fields []string
-	for _, c := range e.Fields {
+	for i, c := range e.Fields {
 		fields = append(fields, describeField(c))
+		isInner := i > 0 && i < len(e.Fields)-1 // omitting only the last field would save nothing
+		if isInner && len(strings.Join(fields, ", ")) > maxChangeWidth {
+			fields[i] = fmt.Sprintf("and %d more (see -o yaml)", len(e.Fields)-i)
+			break
+		}
 	}
 	return strings.Join(fields, ", ")
 }
@@ -128,9 +136,12 @@ func describeField(c response.FieldChange) string {
 		return path + " " + string(c.Effect)
 	case response.ListReordered:
 		return path + " reordered"
-	default:
-		return fmt.Sprintf("%s %s → %s", path, summarize(c.Before), summarize(c.After))
 	}
+	before, after := summarize(c.Before), summarize(c.After)
+	if before == after { // they differ only in the part that doesn't fit
+		return path + " changed"
+	}
+	return fmt.Sprintf("%s %s → %s", path, before, after)
 }
 
 // summarize shortens a value to fit into a cell.

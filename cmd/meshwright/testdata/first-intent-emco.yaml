@@ -1,12 +1,12 @@
 # The first Service of README.md, as the objects of EMCO's API.
-anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog
-spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, targetPort: 8080, protocol: HTTP}
+anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/orders
+spec: {app: catalog, appLabel: app=catalog, serviceName: orders, port: 9090, targetPort: 9090, protocol: HTTP}
 ---
-anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/clients/frontend
+anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/orders/clients/frontend
 spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/clients/frontend/access-points/allow-get
-spec: {action: ALLOW, access: [GET], url: [/items]}
+anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/orders/clients/frontend/access-points/allow-get
+spec: {action: ALLOW, access: [GET], url: [/orders]}
 ---
-anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog/clients/frontend/access-points/allow-post
+anchor: /v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/orders/clients/frontend/access-points/allow-post
 spec: {action: ALLOW, access: [POST], url: [/orders]}

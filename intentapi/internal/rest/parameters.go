@@ -98,7 +98,8 @@ func (r *Request) checkQuery() error {
 	for name, values := range query {
 		switch {
 		case !slices.Contains(known, name):
-			violations = append(violations, field.Violation{Field: "?" + name, Message: "is not a valid query parameter for this path"})
+			message := "is not a valid query parameter for this path, which accepts " + cmp.Or(strings.Join(known, ", "), "none")
+			violations = append(violations, field.Violation{Field: "?" + name, Message: message})
 		case len(values) > 1:
 			violations = append(violations, field.Violation{Field: "?" + name, Message: "is specified more than once"})
 		}

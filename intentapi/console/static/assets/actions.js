@@ -41,11 +41,12 @@ function describeNewClient(name, client) {
 
 const entryNouns = new Map([['clients', 'client'], ['routes', 'route'], ['allow', 'allow rule'], ['deny', 'deny rule'], ['labels', 'label'], ['annotations', 'annotation']]);
 
-/** Names a field, as in "port", "the label tier" or "timeout of the route slow". */
+/** Names a field, as in "port", "the label tier" or "the timeout of the route slow". */
 function nameField([first, name, ...rest]) {
   if (!entryNouns.has(first) || name === undefined) return [first, name, ...rest].filter(Boolean).join('.');
   const entry = `the ${entryNouns.get(first)} ${name}`;
-  return rest.length ? `${nameField(rest)} of ${entry}` : entry;
+  if (!rest.length) return entry;
+  return `${entryNouns.has(rest[0]) && rest.length > 1 ? '' : 'the '}${nameField(rest)} of ${entry}`;
 }
 
 function describeField({ field: [, ...field], effect, before, after }) {
@@ -122,7 +123,11 @@ export function describeActions(actions, by) {
     return isRepeated ? 'them' : count(paths.length, describePath(path).noun.replace(/ (of|for)$/, ''));
   };
   const clauses = [...Map.groupBy(mergeActions(actions), ({ text }) => text)];
-  return h('span', listNodes(clauses.map(([text, same], i) => [i ? text : authored(by, text), ' ', listNodes(same.map(nameObjects))])));
+  return h('span', listNodes(clauses.map(([text, same], i) => {
+    const objects = same.map(nameObjects);
+    const isImplied = objects.length === 1 && objects[0] === 'it' && /^(set|changed) .* on$/.test(text);
+    return isImplied ? text.slice(0, -' on'.length) : [i ? text : authored(by, text), ' ', listNodes(objects)];
+  })));
 }
 
 const commonAuthor = (changes) => (changes.every(({ by }) => by === changes[0].by) ? changes[0].by : undefined);

@@ -84,7 +84,7 @@ function facts(status, cluster) {
     ['Network', spec.network],
     ['Labels', Object.entries(metadata.labels ?? {}).map((pair) => h('code.tag', pair.join('=')))],
     [status.connectivity === 'Disconnected' ? 'Disconnected since' : 'Connected', status.since && ago(status.since)],
-    ['Connection', connection?.address && `${connection.address}${connection.member ? ` to ${connection.member}` : ''}`],
+    ['Connection', connection?.address && `from ${connection.address}${connection.member ? ` to the node ${connection.member.replace(/:\d+$/, '')}` : ''}`],
     ['Data plane', status.agent?.dataPlane ?? spec.dataPlane],
     ['Istio', status.agent?.istiods.map(({ version }) => version).join(', ') || spec.istio?.version],
   ];
