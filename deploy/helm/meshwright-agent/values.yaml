@@ -66,7 +66,7 @@ image:
 imagePullSecrets: []
 
 resources:
-  requests: { cpu: 10m, memory: 64Mi }
+  requests: { cpu: 10m, memory: 64Mi } # enough for about 300 services; see docs/reference/benchmarks.md
   limits: { memory: 512Mi }
 
 # Additional environment variables, in the format of a container's `env` field.
