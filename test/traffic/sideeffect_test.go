@@ -162,8 +162,8 @@ func TestSideEffects(t *testing.T) {
 	checkMeshWideRule(t, m, near, far, len(pods))
 }
 
-// checkMeshWideRule turns on the preference for the caller's zone with a rule for *.local, as many meshes do. Only the service's own
-// traffic policy may hide that rule from local callers.
+// checkMeshWideRule turns on the preference for the caller's zone with a rule for *.local, as many meshes do. Only the cases that
+// docs/reference/failover.md lists may hide that rule from local callers.
 func checkMeshWideRule(t *testing.T, m *mesh.Mesh, near, far *mesh.Pod, podCount int) {
 	a := near.Cluster
 	a.Apply(t, `{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: default, namespace: istio-system},
@@ -175,7 +175,7 @@ func checkMeshWideRule(t *testing.T, m *mesh.Mesh, near, far *mesh.Pod, podCount
 		{"", 1},
 		{"routes: [{name: patient, timeout: 30s}]", 1},
 		{"externalSupport: true, externalName: catalog.example", 1},
-		{"authorization: open", 1},
+		{"authorization: open", podCount},
 		{"trafficPolicy: {circuitBreaking: {maxConnections: 100}}", podCount},
 	} {
 		name := fmt.Sprint("zonal-", i)
