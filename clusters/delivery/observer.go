@@ -93,7 +93,8 @@ type observation struct {
 	silent  []string // nodes that did not respond
 	wanted  map[wantedKey][]wantedVersion
 
-	evaluator *health.Evaluator
+	connections map[intent.Path]connection // each failed call of each shop asks about the same servers
+	evaluator   *health.Evaluator
 	// fleetReports returns the other nodes' reports on all clusters. It queries the nodes at most once.
 	fleetReports func() []clusters.MemberReport
 }
@@ -113,6 +114,7 @@ func (o *Observer) observe(ctx context.Context, st *state.State, only ...intent.
 	if o.OtherMembers != nil {
 		v.reports, v.silent = o.OtherMembers.Reports(ctx, only)
 	}
+	v.connections = map[intent.Path]connection{}
 	v.evaluator.ConnectedSince = v.connectedSince
 	v.fleetReports = sync.OnceValue(func() []clusters.MemberReport {
 		if o.OtherMembers == nil || len(only) == 0 {
@@ -137,15 +139,29 @@ func (v *observation) hubStatus() response.HubStatus {
 // connectedSince reports whether a cluster is connected to any node, and since when. The cluster need not be among
 // those that the observation was created for.
 func (v *observation) connectedSince(cluster intent.Path) (since time.Time, isConnected bool) {
+	c, isKnown := v.connections[cluster]
+	if !isKnown {
+		c = v.connectionOf(cluster)
+		v.connections[cluster] = c
+	}
+	return c.since, c.isConnected
+}
+
+type connection struct {
+	since       time.Time
+	isConnected bool
+}
+
+func (v *observation) connectionOf(cluster intent.Path) connection {
 	status := v.xdsStatus(cluster)
 	if status.Connectivity != response.Connected {
 		for _, report := range v.fleetReports() {
 			if other := report[cluster]; other.Connectivity == response.Connected {
-				return other.Since, true
+				return connection{other.Since, true}
 			}
 		}
 	}
-	return status.Since, status.Connectivity == response.Connected
+	return connection{status.Since, status.Connectivity == response.Connected}
 }
 
 // xdsStatus returns the status of a cluster, whichever node it is connected to.

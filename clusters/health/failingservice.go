@@ -91,11 +91,15 @@ func (t *ServiceTally) Add(r *Report) {
 		return
 	}
 	t.current = append(t.current, r.cluster)
+	isPersistent := func(c failedCall) bool { return c.IsPersistent }
+	if !slices.ContainsFunc(r.calls, isPersistent) || ReportingOf(t.evaluator.state, r.cluster) == response.ReportingOff {
+		return
+	}
 
 	for i := range r.calls {
 		c := &r.calls[i]
 		severity := c.severity()
-		if severity == severityNone || ReportingOf(t.evaluator.state, r.cluster) == response.ReportingOff {
+		if severity == severityNone {
 			continue
 		}
 		isServerOnline := t.areOnline(c.servers, r.cluster)

@@ -310,13 +310,10 @@ func (v *Evaluator) hasNothingToServe(server intent.Path) bool {
 
 // lacksService reports whether a cluster has reported that the Kubernetes Service of an intent does not exist.
 func (v *Evaluator) lacksService(server, service intent.Path) bool {
-	st := v.state.ForCluster(server)
-	o := st.Get(service)
-	if o == nil { // a rollout has not reached the server
-		return false
-	}
-	f := workloadFacts(v.state.Facts(server).Facts, podsOfService(st, o))
-	return f != nil && f.Service == nil
+	facts := v.state.Facts(server).Facts
+	return facts != nil && slices.ContainsFunc(v.checksOf(server, facts).findings, func(f *finding) bool {
+		return f.check == checkService && f.concerns(service) && workloadFacts(facts, f.workload.Workload).Service == nil
+	})
 }
 
 // blameBeyondGateways returns what to do about a call that can't connect although all of the caller's probes of its serving
