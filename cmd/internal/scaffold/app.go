@@ -87,7 +87,7 @@ func (g *group) addServices(m *manifests) {
 	widest := map[*app]*kubernetesService{}
 	for _, source := range m.services {
 		workloads := selected[source]
-		if reason := reasonToSkip(source, workloads); reason != "" {
+		if reason := m.reasonToSkip(source, workloads); reason != "" {
 			g.todos.add("Service %s was skipped, because %s.", source.Name, reason)
 			g.warnings.add("Service %s was skipped and stays unprotected, because %s", source.Name, reason)
 			continue
@@ -111,7 +111,7 @@ func (g *group) addServices(m *manifests) {
 
 // reasonToSkip returns the reason why no document can be generated for Service s, or "" if s is supported.
 // The workloads are those that s selects.
-func reasonToSkip(s *kubernetesService, workloads []*workload) string {
+func (m *manifests) reasonToSkip(s *kubernetesService, workloads []*workload) string {
 	switch {
 	case s.Spec.Type == corev1.ServiceTypeExternalName:
 		return "it is an alias. An ExternalService can describe " + s.Spec.ExternalName
@@ -121,6 +121,8 @@ func reasonToSkip(s *kubernetesService, workloads []*workload) string {
 		return "it has no TCP port"
 	case len(workloads) == 0:
 		return "it selects no workload in the manifests. If an operator creates or labels the Service's pods, add those pods to the manifests"
+	case m.selectsGateway(s):
+		return "it also selects the pods of a gateway, which its policies would close. Remove the Service's selector labels from the Gateway"
 	case slices.ContainsFunc(workloads, (*workload).skipsInjection):
 		return "it selects pods without a sidecar"
 	case slices.ContainsFunc(workloads, func(w *workload) bool { return w.account() != workloads[0].account() }):

@@ -43,16 +43,16 @@ func (m *manifests) findGateways() {
 		}
 	}
 
-	isFromIstiod := func(w *workload) bool { return w.Template.Labels[v1.GatewayManagedLabel] != "" }
-	m.services = slices.DeleteFunc(m.services, func(s *kubernetesService) bool {
-		return m.findGateway(local, s.Spec.Selector[v1.GatewayNameLabel]) != nil || slices.ContainsFunc(m.selectedBy(s), isFromIstiod)
-	})
 	for _, w := range m.workloads {
-		if isFromIstiod(w) {
+		if w.isFromIstiod() {
 			m.otherPods = append(m.otherPods, w)
 		}
 	}
-	m.workloads = slices.DeleteFunc(m.workloads, isFromIstiod)
+	m.workloads = slices.DeleteFunc(m.workloads, (*workload).isFromIstiod)
+	m.services = slices.DeleteFunc(m.services, func(s *kubernetesService) bool {
+		selectsOnlyGateway := m.selectsGateway(s) && len(m.selectedBy(s)) == 0
+		return selectsOnlyGateway || m.findGateway(local, s.Spec.Selector[v1.GatewayNameLabel]) != nil
+	})
 	for _, gw := range m.gateways {
 		if gw.namespace == local {
 			w := &workload{kind: "Gateway", name: gw.name, source: &unstructured.Unstructured{}}
@@ -61,6 +61,16 @@ func (m *manifests) findGateways() {
 			m.workloads = append(m.workloads, w)
 		}
 	}
+}
+
+func (w *workload) isFromIstiod() bool { return w.Template.Labels[v1.GatewayManagedLabel] != "" }
+
+// selectsGateway reports whether Service s selects the pods of a gateway or a waypoint, which inherit their Gateway's labels.
+func (m *manifests) selectsGateway(s *kubernetesService) bool {
+	return slices.ContainsFunc(m.otherPods, func(w *workload) bool {
+		isGateway := w.isFromIstiod() || (groupKindOf(w.source) == gatewayKind && isDeployedByIstiod(w.source))
+		return isGateway && w.hasLabels(stableLabels(s.Spec.Selector))
+	})
 }
 
 // isDeployedByIstiod is false for a Gateway of another class, and for one whose addresses name an existing gateway.
@@ -83,6 +93,23 @@ func (m *manifests) isIngressTarget(target object, namespace string) bool {
 	return text(target, "kind") == "Gateway" && m.findGateway(namespace, text(target, "name")) != nil
 }
 
+const dataPlaneModeLabel = "istio.io/dataplane-mode"
+
+// isAmbient reports whether the labels of w or of its namespace put its pods into ambient mode.
+func (m *manifests) isAmbient(w *workload) bool {
+	return cmp.Or(w.Template.Labels[dataPlaneModeLabel], m.namespaceLabels()[dataPlaneModeLabel]) == "ambient"
+}
+
+// namespaceLabels returns nil if the manifests lack the workloads' Namespace.
+func (m *manifests) namespaceLabels() labels.Set {
+	for _, o := range m.objects {
+		if o.GetKind() == "Namespace" && m.isLocal(o.GetName()) {
+			return o.GetLabels()
+		}
+	}
+	return nil
+}
+
 // warnOfAmbientMode warns of the labels that put the apps into ambient mode, or attach them to a waypoint of the user's.
 func (g *group) warnOfAmbientMode(m *manifests) {
 	check := func(subject string, set labels.Set) {
@@ -90,15 +117,11 @@ func (g *group) warnOfAmbientMode(m *manifests) {
 			g.warnings.add("%s uses the waypoint %s. Don't apply these documents: they would bypass its policies, and refuse its calls. See `meshwright help tasks/ambient`",
 				subject, name)
 		}
-		if set["istio.io/dataplane-mode"] == "ambient" {
+		if set[dataPlaneModeLabel] == "ambient" {
 			g.warnings.add("the apps use ambient mode, which has no audit. List the clients, and set \"authorization: clients\" before you apply new services")
 		}
 	}
-	for _, o := range m.objects {
-		if o.GetKind() == "Namespace" && o.GetName() == g.namespace {
-			check("namespace "+g.namespace, o.GetLabels())
-		}
-	}
+	check("namespace "+g.namespace, m.namespaceLabels())
 	for _, s := range m.services {
 		check("Service "+s.Name, s.Labels)
 	}

@@ -197,6 +197,11 @@ func (m *manifests) workloadsWith(selector labels.Set) []*workload {
 	return slices.DeleteFunc(slices.Clone(m.workloads), func(w *workload) bool { return !w.hasLabels(selector) })
 }
 
+// allPodsWith is like workloadsWith, but includes m.otherPods.
+func (m *manifests) allPodsWith(selector labels.Set) []*workload {
+	return slices.DeleteFunc(slices.Concat(m.workloads, m.otherPods), func(w *workload) bool { return !w.hasLabels(selector) })
+}
+
 // isLocal reports whether namespace, which an object or a reference may omit, is the namespace of the workloads.
 func (m *manifests) isLocal(namespace string) bool {
 	return namespace == "" || namespace == cmp.Or(m.namespace, "default")

@@ -88,7 +88,7 @@ func (p *policy) maySelect(w *workload) bool {
 func (g *group) restrictApps(m *manifests, policies []*policy) {
 	for _, p := range policies {
 		for _, a := range g.apps {
-			if len(a.services) > 0 && slices.ContainsFunc(m.workloadsWith(a.labels), p.maySelect) {
+			if len(a.services) > 0 && slices.ContainsFunc(m.allPodsWith(a.labels), p.maySelect) {
 				a.policies = append(a.policies, p)
 			}
 		}
@@ -160,8 +160,12 @@ func (g *group) convertRule(m *manifests, p *policy, text json.RawMessage, a *ap
 	if err := cmp.Or(p.obstacle, err); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(m.workloadsWith(a.labels), func(w *workload) bool { return !w.isJob() && !p.selects(w) }) {
+	pods := m.allPodsWith(a.labels)
+	if slices.ContainsFunc(pods, func(w *workload) bool { return !w.isJob() && !p.selects(w) }) {
 		return fmt.Errorf("the policy may select only some pods of app %s", a.name)
+	}
+	if r.needsHTTP() && slices.ContainsFunc(pods, m.isAmbient) {
+		return errors.New("it has methods or paths, so it allows nothing in ambient mode")
 	}
 	if err := r.checkPorts(a); err != nil {
 		return err

@@ -242,6 +242,7 @@ func TestSurroundingsGiveNoAccess(t *testing.T) {
 			"apps: {api: {labels: {"+apiLabels+"}}, web: {serviceAccount: "+webAccount+"}}, placements: [{apps: [api, web, mon], clusters: [a]}]")...)
 	}
 	ofAPI, ofPart := admit("app: api", "web"), admit("part: shop", "web")
+	onlyGET := strings.Replace(ofAPI, "{from:", "{to: [{operation: {methods: [GET]}}], from:", 1)
 	enforced := service("admin", 90) + group("shop", "app: api", "web") + fleettest.FormatDocument("Service", "name: api, group: shop", "port: 80, targetPort: 80, protocol: HTTP, peers: deny")
 	const ingress = "---\n{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: in}, spec: {ingressClassName: istio, defaultBackend: {service: {name: admin}}}}\n"
 
@@ -252,6 +253,13 @@ func TestSurroundingsGiveNoAccess(t *testing.T) {
 		"gateway":      {input: ofPart + "---\n{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: door, labels: {part: shop}}, spec: {gatewayClassName: istio}}"},
 		"waypoint-pod": {input: ofPart + pod("waypoint", "part: shop, gateway.istio.io/managed: istio.io-mesh-controller", "waypoint")},
 		"unknown-kind": {input: ofPart + "---\n{apiVersion: apps.kruise.io/v1alpha1, kind: CloneSet, metadata: {name: db}, spec: {template: {metadata: {labels: {part: shop}}}}}"},
+
+		"unknown-kind-in-app": {input: admit("role: admin", "web") + ingress + service("admin", 90) +
+			"---\n{apiVersion: apps.kruise.io/v1alpha1, kind: CloneSet, metadata: {name: db}, spec: {template: {metadata: {labels: {app: api, role: admin}}}}}"},
+		"gateway-in-app":         {input: "---\n{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: door, labels: {app: api}}, spec: {gatewayClassName: istio}}"},
+		"running-gateway-in-app": {input: pod("door", "app: api, gateway.istio.io/managed: istio.io-gateway-controller, gateway.networking.k8s.io/gateway-name: door", "door-istio")},
+		"ambient-namespace":      {input: onlyGET + "---\n{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {istio.io/dataplane-mode: ambient}}}"},
+		"ambient-pod":            {input: onlyGET + pod("api-2", "app: api, istio.io/dataplane-mode: ambient", "api")},
 
 		"narrower-labels": {input: ofAPI + pod("api-2", "app: api", "api") + group("shop", "app: api, part: shop", "web")},
 		"wider-labels":    {input: ofAPI + pod("db", "part: shop", "db") + group("shop", "part: shop", "web")},

@@ -180,7 +180,7 @@ func (s *service) admitRoute(route string, gateway client) {
 }
 
 func (s *service) withholdRoute(route string) {
-	s.todos.add("%s routes a gateway's calls to this service, but adds no client, because your policies decide which of those calls are allowed.",
+	s.todos.add("%s routes a gateway's calls to this service, but adds no client, because your policies decide which of those calls are allowed. If it uses subsets, read `meshwright help reference/failover` before you add a client in another cluster.",
 		route)
 }
 

@@ -22,7 +22,8 @@ spec:
 # AuthorizationPolicy shop/store is covered. Delete it after the clients are enforced.
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
 # TODO: HTTPRoute all routes a gateway's calls to this service, but adds no client, because your policies decide which
-#       of those calls are allowed.
+#       of those calls are allowed. If it uses subsets, read `meshwright help reference/failover` before you add a
+#       client in another cluster.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: store, project: shop, group: shop}

@@ -101,7 +101,8 @@ spec:
 # TODO: Rule 1 of AuthorizationPolicy shop/store was not converted, because it has the field to[0].operation.hosts.
 # TODO: Rule 3 of AuthorizationPolicy shop/store was not converted, because it admits any caller.
 # TODO: VirtualService store routes a gateway's calls to this service, but adds no client, because your policies decide
-#       which of those calls are allowed.
+#       which of those calls are allowed. If it uses subsets, read `meshwright help reference/failover` before you add a
+#       client in another cluster.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: store, project: shop, group: shop}
