@@ -477,6 +477,11 @@ func TestFindings(t *testing.T) {
 		{"an HTTPRoute at the recorded gateway", ownGateway, routing(
 			"kind: VirtualService, parent: HTTPRoute/web, gatewayServices: [istio-system/eastwestgateway], destinations: [svc0.shop.svc.cluster.local]")},
 		{"an undeclared Service beside a gateway", gatewayClient, func(f *facts) { httpRoute(f); f.k.OtherServices = []string{"shop/other"} }},
+		{"an undeclared Service beside a gateway with its own policy", gatewayClient, func(f *facts) {
+			httpRoute(f)
+			f.k.Gateways[0].HasAllowRule = true
+			f.k.OtherServices = []string{"shop/other"}
+		}},
 		{"an undeclared Service in ambient mode", migrating, func(f *facts) { f.k.OtherServices = []string{"shop/other"} }},
 		{"a gateway in a closed namespace", closedBesideGateway, httpRoute},
 		{"a gateway with its own policy in a closed namespace", closedBesideGateway, func(f *facts) { httpRoute(f); f.k.Gateways[0].HasAllowRule = true }},

@@ -42,7 +42,7 @@ func (e *checks) checkNamespace(st *state.State, namespace string, groups []inte
 	record := st.Get(e.cluster)
 	if !plan.IsClosed(st, namespace, record) {
 		fix := "Describe them with `meshwright init`."
-		if services != "" && canClose(st, groups, record) {
+		if services != "" && canClose(st, groups, record) && !e.hasGatewayIn(namespace) {
 			fix += " When all services enforce their clients, you can close the namespace: see `meshwright help tasks/close-namespace`."
 		}
 		add(response.LevelWarning, fix,
@@ -70,10 +70,15 @@ func (e *checks) checkNamespace(st *state.State, namespace string, groups []inte
 	}
 }
 
-// canClose reports whether the hub would let groups close their common namespace on a cluster, and no gateway would refuse its calls.
+// canClose reports whether the hub would let groups close their common namespace on a cluster.
 func canClose(st *state.State, groups []intent.Path, cluster *intent.Object) bool {
 	hasObstacle := func(group intent.Path) bool { return plan.NamespaceObstacle(st, st.Get(group), cluster) != "" }
-	return !slices.ContainsFunc(groups, hasObstacle) && len(traffic.UnadmittedGateways(st, st.Namespace(groups[0]), cluster.Path)) == 0
+	return !slices.ContainsFunc(groups, hasObstacle)
+}
+
+// hasGatewayIn reports whether istiod has deployed a gateway in namespace.
+func (e *checks) hasGatewayIn(namespace string) bool {
+	return slices.ContainsFunc(e.facts.Kubernetes.Gateways, func(g intent.GatewayFacts) bool { return g.Namespace == namespace })
 }
 
 // UndeclaredWarnings names the Services that no intent describes, on the clusters where a group's namespace is open.

@@ -206,7 +206,7 @@ func (r routingChecks) findVirtualServices(from intent.Workload, name hostName) 
 const sameExportTo = "Istio merges only rules that are in the same namespace and have the same exportTo and no workloadSelector. Remove these fields, and keep the rule in the service's namespace."
 
 // besideEastWestGateway is the fix for a DestinationRule that the east-west gateway's rule hides from an ingress gateway.
-const besideEastWestGateway = "The east-west gateway's rule applies to all proxies in its namespace. Move the settings to the service's trafficPolicy. If the app has its own gateway routes, add `{name: gateway, ingressGateway: true}` to the service's clients instead."
+const besideEastWestGateway = "The east-west gateway's rule applies to all proxies in its namespace. Move the settings to the service's trafficPolicy. If the app has its own gateway routes, add `{name: gateway, ingressGateway: true}` to the service's clients instead. If your own policy admits the gateway, give that client `allow: []`."
 
 func (r routingChecks) findDestinationRules(c *callee, from intent.Workload, name hostName) (out []routingProblem) {
 	const keepOne = "Istio uses one traffic policy for a host. Move the rule's settings to the service's trafficPolicy, and remove them from the rule."
