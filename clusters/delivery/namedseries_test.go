@@ -135,6 +135,53 @@ func TestNamedSeries(t *testing.T) {
 	golden.Check(t, "testdata/namedseries.txt", out.String())
 }
 
+// TestOutagesAtIngress has records of the data centers' ingress gateways, which have no client.
+func TestOutagesAtIngress(t *testing.T) {
+	atIngress := func(reason intent.FailureReason, isFrequent, isIncoming bool) intent.FailedCallFacts {
+		return intent.FailedCallFacts{IsPersistent: true, Rate: intent.FailureRate{IsFrequent: isFrequent}, FailedCallKey: intent.FailedCallKey{
+			Reporter: intent.Pods{Namespace: "istio-system", Selector: "istio=ingressgateway"}, IsIncoming: isIncoming, Reason: reason,
+			Host: "central-0.shop.svc.cluster.local", Port: 8080,
+		}}
+	}
+	outage := []string{namedPrefix + `service_outage{project="retail",service="retail/prod/central-0"} 1`}
+
+	for _, isPlacedAsApp := range []bool{false, true} {
+		c := newReportingChain(t, 1)
+		for i := range fleettest.DataCenters {
+			record := *c.State().Get(fleettest.DataCenterPath(i)).ClusterSpec()
+			ingress := v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: record.Gateways[0].Addresses}
+			record.Gateways = append(slices.Clone(record.Gateways), ingress)
+			c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(i), &record, "tier", "dc"))
+		}
+		spec := fleettest.ChainServiceSpec("central-0")
+		spec.ExternalSupport, spec.ExternalName = true, "shop.example"
+		c.put(fleettest.ChainService("central-0"), spec)
+		if isPlacedAsApp { // as for a central ingress, which calls a service of the shops
+			group := &intent.GroupRef{Project: "retail", Group: "gateways"}
+			c.put(group.Path(), &intent.GroupSpec{Namespace: "istio-system", Placements: []intent.Placement{
+				{App: "ingress", Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: "dc-0"}, {ClusterProvider: "edge", Cluster: "dc-1"}}},
+			}})
+			client := fleettest.ClientSpec()
+			client.Group, client.App, client.Labels = group, "ingress", map[string]string{"istio": "ingressgateway"}
+			c.put(fleettest.ChainService("local-0")+"/clients/ingress", client)
+		}
+
+		for name, test := range map[string]struct {
+			call intent.FailedCallFacts
+			want []string
+		}{
+			"no endpoint":                 {atIngress("NoEndpoint", true, false), outage},
+			"no endpoint now and then":    {atIngress("NoEndpoint", false, false), nil},
+			"a handshake with the app":    {atIngress("Handshake", false, false), outage},
+			"a handshake with a stranger": {atIngress("Handshake", false, true), nil},
+			"a stranger's path":           {atIngress("NoRoute", false, false), nil},
+		} {
+			c.fail("dc-0 dc-1", test.call)
+			expect(t, fmt.Sprintf("%s (placed as an app: %t)", name, isPlacedAsApp), test.want, c.namedSeries("service_outage"))
+		}
+	}
+}
+
 // failEverything makes the calls to 30 services fail in each shop.
 func (c *reportingChain) failEverything(shops int) {
 	var calls []intent.FailedCallFacts
@@ -197,6 +244,13 @@ func TestErrorLog(t *testing.T) {
 	expect(t, "the shop is offline", none, after(func() { c.disconnect("shop-0") }))
 	expect(t, "the shop has just rebooted", none, after(func() { c.later = 0; c.reconnect("shop-0 dc-0"); c.fail("shop-0 dc-0") }))
 	expect(t, "the calls work", []string{`level=INFO msg="error cleared"` + labels}, after(func() { c.later = settled }))
+
+	// The effect of a user's own DENY policy stays unknown for good, which must not keep an error open.
+	c.foreignPolicies = []intent.PolicyFacts{{Kind: "AuthorizationPolicy", Namespace: "shop", Name: "own", Action: "DENY", HasRules: true}}
+	local := strings.Replace(labels, "central-0", "local-5", 1)
+	expect(t, "a second outage", []string{`level=WARN msg="error appeared"` + local},
+		after(func() { c.fail("shop-0", sent("local-6", "local-5", "NoEndpoint")) }))
+	expect(t, "its end", []string{`level=INFO msg="error cleared"` + local}, after(func() { c.fail("shop-0") }))
 
 	expect(t, "the lines for 30 errors", []int{20, 10, 0},
 		[]int{len(after(func() { c.failEverything(1) })), len(after(func() {})), len(after(func() {}))})

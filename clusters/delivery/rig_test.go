@@ -219,6 +219,8 @@ type reportingChain struct {
 	watchlists  health.Cache
 	connections map[string]*clusters.Connection
 	reports     int
+
+	foreignPolicies []intent.PolicyFacts // fail reports them for every workload
 }
 
 // settled is a time after which a cluster no longer counts as having just connected.
@@ -274,7 +276,9 @@ func (c *reportingChain) fail(names string, calls ...intent.FailedCallFacts) {
 				service = &intent.ServiceFacts{Addresses: record.Gateways[0].Addresses, Ports: []intent.PortFacts{{Port: 15443}}}
 			}
 			pod := intent.PodFacts{ServiceAccount: strings.TrimPrefix(w.Selector, "app="), DataPlane: v1.Sidecar, DNSCapture: true}
-			k.Workloads = append(k.Workloads, intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{pod}, Service: service})
+			k.Workloads = append(k.Workloads, intent.WorkloadFacts{
+				Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{pod}, Service: service, ForeignPolicies: c.foreignPolicies,
+			})
 		}
 		c.tracker.RecordFacts(cluster, fmt.Sprint("digest-", c.reports), &intent.ClusterFacts{
 			Kubernetes: k, ReceivesFailedCalls: true, FailedCalls: calls,

@@ -54,7 +54,8 @@ func (v *Evaluator) HasCleared(r *Report, key ErrorKey) bool {
 	}
 	mayHideError := func(f *finding) bool {
 		other := f.errorKey()
-		isUndecided := f.level == response.LevelProgressing || f.level == response.LevelUnknown
+		lacksFacts := f.level == response.LevelUnknown && f.check == checkFacts // the effect of a user's own policy stays unknown for good
+		isUndecided := f.level == response.LevelProgressing || lacksFacts
 		isRelated := !f.isAboutApp() || (other.Project == key.Project && other.Service == key.Service)
 		stillFails := f.level == response.LevelError || f.check == checkProbe
 		return (isUndecided && isRelated) || (other == key && stillFails)

@@ -94,9 +94,6 @@ func (e *checks) matchFailedCalls() {
 		c := failedCall{FailedCallFacts: &e.facts.FailedCalls[i]}
 		a, w := e.findApp(isWorkloadOf(c.Reporter))
 		switch {
-		case a == nil && e.isGateway(v1.Ingress, c.Reporter):
-			c.isAtIngress = true
-			e.matchAtIngress(st, &c)
 		case a == nil: // an east-west gateway can't tell calls from probes, so its records alone don't affect health
 		case c.IsIncoming:
 			c.reporter = w
@@ -107,6 +104,14 @@ func (e *checks) matchFailedCalls() {
 			c.reporterApp = a.name
 			c.client = a.name
 			e.matchOutgoing(st, &c, a)
+		}
+
+		if c.service == "" && e.isGateway(v1.Ingress, c.Reporter) { // it may also be placed as an app, to be a service's client
+			atIngress := failedCall{FailedCallFacts: c.FailedCallFacts, isAtIngress: true}
+			e.matchAtIngress(st, &atIngress)
+			if a == nil || atIngress.service != "" {
+				c = atIngress
+			}
 		}
 		e.calls = append(e.calls, c)
 	}

@@ -36,9 +36,12 @@ func (c *failedCall) severity() severity {
 	case intent.FailureTimeout, intent.FailureReset, intent.FailureOverflow:
 		isOutage = c.Rate.IsSevereOutage() && !c.mayBeProvoked()
 		mayBeStranger = !c.Rate.IsSevereOutage()
-	case intent.FailureNoRoute, intent.FailureHandshake:
+	case intent.FailureNoRoute:
 		isOutage = !c.IsIncoming
 		mayBeStranger = true
+	case intent.FailureHandshake:
+		isOutage = !c.IsIncoming
+		mayBeStranger = c.IsIncoming
 	default:
 		mayBeStranger = true
 	}
