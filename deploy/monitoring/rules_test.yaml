@@ -266,6 +266,16 @@ tests:
           - { labels: '{alertname="MeshwrightServiceOutage", alertstate="firing", project="shop", service="shop/prod/db", severity="critical"}', value: 33 }
           - { labels: '{alertname="MeshwrightServiceOutage", alertstate="firing", project="bank", service="bank/prod/pay", severity="critical"}', value: 35 }
 
+  - name: a restart of four minutes, after which the hub waits four more for the servers, resolves no alert
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_health_service_outage{instance="a", project="shop", service="shop/prod/db"}', values: 1x6 stale _x3 0x3 1x25 }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{project!=""}[29m30s])
+        eval_time: 39m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightServiceOutage", alertstate="firing", project="shop", service="shop/prod/db", severity="critical"}', value: 30 }
+
   - name: brief outages raise nothing, and what a lone shop or a center reports all night only warns
     interval: 1m
     input_series:

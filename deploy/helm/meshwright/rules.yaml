@@ -77,13 +77,14 @@ groups:
           description: "The node keeps retrying. Generation and delivery are not affected."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-orchestrator-has-not-received-a-nodes-event
   # What is broken, by name. Three rules wait by counting the half minutes in which the fault was seen, because `for` would
-  # start over after each election or missed scrape.
+  # start over after each election or missed scrape. Each window is the wait plus keep_firing_for, so that the count outlasts
+  # any gap that the alert does.
   - name: meshwright-health
     rules:
       - alert: MeshwrightServiceOutage
         expr: |
           max without (instance, pod) (meshwright_health_service_outage) == 1
-            and count_over_time((max without (instance, pod) (meshwright_health_service_outage) == 1)[10m:30s]) > 10
+            and count_over_time((max without (instance, pod) (meshwright_health_service_outage) == 1)[15m:30s]) > 10
         keep_firing_for: 10m
         labels: { severity: critical }
         annotations:
