@@ -291,7 +291,7 @@ func TestWhyNewcomer(t *testing.T) {
 	s.callers("catalog")
 	for _, mistake := range []string{
 		"frontend --port 80", "fronted", "frontend catalog GET", "--callers frontend catalog", "frontend catalgo", "fronted catalog", "frontend catalog --on shop-9",
-		"frontend catalog --port 81", "frontend catalog GET items", "frontend catalog * /", "test/frontend catalog",
+		"frontend catalog --port 81", "frontend catalog GET items", "frontend catalog * /", "test/frontend catalog", "* catalog",
 	} {
 		if got := s.print(mistake); got.Code != cli.ExitUsage && got.Code != cli.ExitRefused || got.Stdout != "" {
 			t.Errorf("why %s: %+v", mistake, got)
@@ -626,11 +626,14 @@ func TestWhySeveralClusters(t *testing.T) {
 	place("center")
 	s.confirm("center", "shop-1")
 	s.check(read, "unknown DiffersByCluster")
+	s.callers("catalog")
 	s.run("cluster quarantine shop-2")
 	s.check(read, "unknown DiffersByCluster")
+	s.callers("catalog")
 	s.run("cluster release shop-2")
 	s.confirm()
 	s.check(read, "refused NoMatchingRule")
+	s.callers("catalog")
 }
 
 // TestWhyOutdatedClusters covers calls where one of the two clusters has not received a change yet.

@@ -30,16 +30,15 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 		return nil, intent.Errorf(intent.NotFound, "no service has the host %s", q.Host)
 	}
 	ports := []int{service.port.Port}
-	var servers []intent.Path
 	if !service.isExternal() {
-		servers = service.known.ServerClusters(service.service)
 		for _, port := range intent.MergeServiceSpecs(service.known.IntentsOfService(service.service)).AllPorts() {
 			if q.Port == 0 && !slices.Contains(ports, port.Port) {
 				ports = append(ports, port.Port)
 			}
 		}
 	}
-	states := in.statesOfServers(service)
+	servers := in.servingClusters(service)
+	states := in.acknowledgedStates(servers)
 	out := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}
 	traces := 0
 	candidates := in.findCandidates(service, states, servers)
@@ -68,14 +67,21 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 	return out, nil
 }
 
-// statesOfServers returns the latest State, and those that the service's clusters have acknowledged. A cluster that is behind
-// may still admit a revoked client.
-func (in *callQuery) statesOfServers(s *subject) []*state.State {
-	states := []*state.State{in.latest}
+// servingClusters returns the clusters that run the subject's service, now or in the configuration that they still have.
+func (in *callQuery) servingClusters(s *subject) []intent.Path {
 	if s.isExternal() {
-		return states
+		return nil
 	}
-	classes, _ := in.divideByAcknowledged(s.known.ServerClusters(s.service))
+	server := *s
+	server.app = workload{group: s.service.Path.Group(), name: s.service.ServiceSpec().App}
+	return in.appClusters(&server)
+}
+
+// acknowledgedStates returns the latest State, and those that servers have acknowledged. A cluster that is behind may still admit a
+// revoked client.
+func (in *callQuery) acknowledgedStates(servers []intent.Path) []*state.State {
+	states := []*state.State{in.latest}
+	classes, _ := in.divideByAcknowledged(servers)
 	for _, class := range classes {
 		if st := in.acknowledgedState(class[0]); !slices.Contains(states, st) {
 			states = append(states, st)

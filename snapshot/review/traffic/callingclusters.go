@@ -12,9 +12,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// callingClusters returns the clusters on which the subject's app is placed, now or in the configuration that they still have.
+// appClusters returns the clusters on which the subject's app is placed, now or in the configuration that they still have.
 // It includes quarantined clusters, which keep allowing their own calls.
-func (in *callQuery) callingClusters(s *subject) []intent.Path {
+func (in *callQuery) appClusters(s *subject) []intent.Path {
 	placed := s.clustersOf(s.known, &s.app)
 	group := s.known.Get(s.app.group)
 	if group == nil {
@@ -58,13 +58,13 @@ func (in *callQuery) explainEverywhere(ctx context.Context, q Question) (*respon
 	if err != nil {
 		return nil, err
 	}
-	clusters := in.callingClusters(s)
+	clusters := in.appClusters(s)
 	if len(clusters) <= 1 {
 		q.Cluster = cmp.Or(clusters...)
 		return in.explainOnCluster(ctx, q)
 	}
 
-	classes, rest := in.divideCallers(clusters, in.statesOfServers(s))
+	classes, rest := in.divideCallers(clusters, in.acknowledgedStates(in.servingClusters(s)))
 	classes, tooMany := in.divideByFacts(classes, maxCallerTraces)
 	var rows callerRows
 	in.isList = true

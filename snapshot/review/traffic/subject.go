@@ -335,6 +335,10 @@ func (s *subject) isAppPlaced() bool {
 
 // onlyCluster returns the cluster that the app is placed on. It returns an error unless there is exactly one.
 func (s *subject) onlyCluster() (intent.Path, error) {
+	if s.app.name == "" {
+		return "", intent.Errorf(intent.Malformed, "%s stands for an app on any cluster: specify a cluster with --on, or use --callers",
+			response.AnyClient)
+	}
 	clusters := s.clustersOf(s.known, &s.app)
 	if len(clusters) == 0 {
 		clusters = shutOutClusters(s.known, s.known.Placement(s.app.group, s.app.name))
