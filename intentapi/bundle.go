@@ -2,6 +2,8 @@ package intentapi
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -88,7 +90,10 @@ func getBundle(r *request) (*rest.Response, error) {
 func awaitBundleTurn(r *request, cluster intent.Path) (endTurn func(), _ error) {
 	endTurn = func() { r.bundleQueue.Release(1) }
 	for {
-		if err := r.bundleQueue.Acquire(r.Context, 1); err != nil {
+		switch err := r.bundleQueue.Acquire(r.Context, 1); {
+		case errors.Is(err, context.DeadlineExceeded) && !r.IsLongLived: // a long poll ends with its credential
+			return nil, problem.Unavailable(5, "this node is busy with the bundles of other clusters; try again")
+		case err != nil:
 			return nil, err
 		}
 		record := r.Store.State().Get(cluster)
@@ -121,10 +126,18 @@ func withCurrentSnapshot[T any](
 	if err := cmp.Or(r.checkNotCutOff(), err, r.Authorize(r.Store.State())); err != nil {
 		return none, err
 	}
-	if !snap.IsComplete() { // an installer would delete the missing policies
-		return none, problem.Unavailable(60, "some of the cluster's objects could not be generated; see the problems in the cluster's status")
+	if err := checkComplete(snap); err != nil {
+		return none, err
 	}
 	return encode(snap, built)
+}
+
+// checkComplete refuses a snapshot that lacks objects, because an installer would delete the missing policies.
+func checkComplete(snap *snapshot.Snapshot) error {
+	if !snap.IsComplete() {
+		return problem.Unavailable(60, "some of the cluster's objects could not be generated; see the problems in the cluster's status")
+	}
+	return nil
 }
 
 // deliverableSummary returns the summary of the cluster's [request.deliverableSnapshot] if it is known without a build.

@@ -84,7 +84,7 @@ func (d download) earlier(revision intent.Revision) (*rest.Response, error) {
 		return nil, rest.NotFound(d.cluster)
 	}
 	latest := d.Store.State()
-	if err := d.Authorize(latest); err != nil {
+	if err := cmp.Or(d.Authorize(latest), checkComplete(snap)); err != nil {
 		return nil, err
 	}
 	d.query.WithholdOldSecrets(snap, d.Snapshots.Build(latest, d.cluster))

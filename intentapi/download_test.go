@@ -282,6 +282,13 @@ func TestEarlierBundleIsQueued(t *testing.T) {
 	diff(t, "the revision", "6", (<-answer).header.Get("Meshwright-Revision"))
 }
 
+func TestQueueTimeout(t *testing.T) {
+	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.TenantTimeout = time.Nanosecond })
+	defer s.handler.(*intentapi.API).BlockBundleQueue()()
+	diff(t, "detail", "this node is busy with the bundles of other clusters; try again",
+		s.withToken(issuer.Token("installer")).rejection(503, "GET", edge1URL+"/bundle", ""))
+}
+
 func TestIncompleteBundleIsWithheld(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -293,9 +300,14 @@ func TestIncompleteBundleIsWithheld(t *testing.T) {
 	routes := resource.Types[resource.VirtualService]
 	newSpec := routes.NewSpec
 	routes.NewSpec = func() proto.Message { panic("a defect") }
-	during := []int{s.raw("GET", edge1URL+"/bundle", "").status, s.raw("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status}
+	var during []int
+	for _, path := range []string{
+		edge1URL + "/bundle", edge1URL + "/bundle?revision=" + s.store.State().Revision().String(), "/v2/bundles/acme/edge-1/manifests/latest",
+	} {
+		during = append(during, s.raw("GET", path, "").status)
+	}
 	routes.NewSpec = newSpec
-	diff(t, "the statuses", []int{503, 503}, during)
+	diff(t, "the statuses", []int{503, 503, 503}, during)
 	s.must(200, "GET", edge1URL+"/bundle", "")
 }
 
