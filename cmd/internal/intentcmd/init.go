@@ -27,6 +27,7 @@ The rules of ALLOW AuthorizationPolicies become clients, if a client can express
 receive no other access. Comments say which policies you can delete after the clients are enforced.
 
 Each service starts with "authorization: audit", so its sidecars record undeclared callers instead of refusing them.
+In a closed namespace, or on pods that already enforce their clients, a new service is enforced at once.
 To add those callers as clients, run the command again with --audited-calls, which asks the hub about all clusters, or
 with --audit-log, which reads the sidecars' logs. The command contacts the hub only with --audited-calls.
 
