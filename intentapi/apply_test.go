@@ -288,6 +288,8 @@ func TestGroupNamespace(t *testing.T) {
 	out.apply(s, "a dry run in another project", "?dryRun=true", inProject)
 	out.apply(s, "in another project", "", inProject)
 	out.apply(s, "the same again", "", inProject)
+	out.apply(s, "moved", "", yamlDocument("Group", "name: payments, project: shop", "namespace: bank"))
+	out.apply(s, "without the field again", "", inProject)
 	out.request(s, "by its URL", "PUT", "/v2/projects/shop/groups/other", "spec: {}")
 	golden.Check(t, "testdata/group-namespace.txt", out.String())
 }

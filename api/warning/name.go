@@ -18,7 +18,7 @@ const (
 	AppUnused Name = "AppUnused"
 	// ClusterNotFound means that an intent refers to a cluster that has been deleted.
 	ClusterNotFound Name = "ClusterNotFound"
-	// NamespaceDefaulted means that a new group states no namespace, and uses the name of its project.
+	// NamespaceDefaulted means that a group states no namespace, and now uses the name of its project.
 	NamespaceDefaulted Name = "NamespaceDefaulted"
 	// NoClusterSelected means that a placement or an Istio resource selects no cluster.
 	NoClusterSelected Name = "NoClusterSelected"
