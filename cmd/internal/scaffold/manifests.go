@@ -101,7 +101,7 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 			m.workloads = append(m.workloads, w)
 			err = decodeField(&o, w, "spec", "jobTemplate", "spec")
 		default:
-			if w.Template.Labels = podLabelsOf(&o); len(w.Template.Labels) > 0 && !isElsewhere {
+			if w.Template.Labels = podLabelsOf(&o); len(w.Template.Labels) > 0 {
 				m.otherPods = append(m.otherPods, w)
 			}
 			continue
@@ -120,6 +120,7 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 	if len(m.workloads) == 0 {
 		return nil, errors.New("no workloads found in the namespace: include its Deployments, StatefulSets or pods")
 	}
+	m.otherPods = slices.DeleteFunc(m.otherPods, func(w *workload) bool { return !m.isLocal(w.source.GetNamespace()) })
 	m.findGateways()
 	return m, nil
 }
@@ -127,8 +128,10 @@ func decodeManifests(objects []unstructured.Unstructured, namespace string) (*ma
 // podLabelsOf returns the labels that the pods of any kind of controller may have. istiod copies them from a Gateway.
 func podLabelsOf(o *unstructured.Unstructured) labels.Set {
 	if groupKindOf(o) == gatewayKind {
-		stated, _, _ := unstructured.NestedStringMap(o.Object, "spec", "infrastructure", "labels")
-		return labels.Merge(o.GetLabels(), stated)
+		if stated, isSet, _ := unstructured.NestedStringMap(o.Object, "spec", "infrastructure", "labels"); isSet {
+			return stated
+		}
+		return o.GetLabels()
 	}
 	stated, _, _ := unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels")
 	return stated

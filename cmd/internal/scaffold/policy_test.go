@@ -226,6 +226,20 @@ func TestPolicyBesideDocuments(t *testing.T) {
 	golden.Check(t, "testdata/policies/revoked.yaml", describe(generate(t, manifests+"---\n"+documents, options)))
 }
 
+// TestGatewayOutsideApp has Gateways with the labels of an app, whose pods the app's Service nevertheless doesn't select.
+func TestGatewayOutsideApp(t *testing.T) {
+	for _, fields := range []string{
+		"metadata: {name: door, labels: {app: store}}, spec: {gatewayClassName: istio, infrastructure: {labels: {app: door}}}",
+		"metadata: {name: door, labels: {app: store}, namespace: edge}, spec: {gatewayClassName: istio}",
+		"metadata: {name: door, labels: {app: store}}, spec: {gatewayClassName: other}",
+	} {
+		gateway := "{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, " + fields + "}\n---"
+		if result := generate(t, gateway+storeManifests, Options{}); len(result.Warnings) > 0 {
+			t.Errorf("%s: %q", fields, result.Warnings)
+		}
+	}
+}
+
 // TestSurroundingsGiveNoAccess has the inputs in which something beside a policy would widen its access, or depends on the policy.
 func TestSurroundingsGiveNoAccess(t *testing.T) {
 	pod := func(name, labels, account string) string {
