@@ -47,13 +47,19 @@ type whySession struct {
 }
 
 func newWhySession(t *testing.T) *whySession {
+	s := startWhySession(t)
+	t.Cleanup(func() {
+		golden.Check(t, "testdata/why/"+strings.TrimPrefix(t.Name(), "TestWhy")+".txt", varyingNumbers.ReplaceAllString(s.transcript.String(), "$1 N"))
+	})
+	return s
+}
+
+// startWhySession returns a session whose transcript is not checked.
+func startWhySession(t *testing.T) *whySession {
 	t.Parallel()
 	n := mustStart(t)
 	s := &whySession{t: t, env: cli.NewEnvironment([]string{"MESHWRIGHT_SERVER=http://" + n.RESTAddr()}), client: newClient(t, n)}
-	t.Cleanup(func() {
-		s.client.Close()
-		golden.Check(t, "testdata/why/"+strings.TrimPrefix(t.Name(), "TestWhy")+".txt", varyingNumbers.ReplaceAllString(s.transcript.String(), "$1 N"))
-	})
+	t.Cleanup(s.client.Close)
 	s.write(whyFleet)
 	return s
 }
@@ -634,6 +640,31 @@ func TestWhySeveralClusters(t *testing.T) {
 	s.confirm()
 	s.check(read, "refused NoMatchingRule")
 	s.callers("catalog")
+}
+
+// TestCallersBesideManyOfflineClusters has more revisions among offline shops than one answer evaluates. They must not hide the server,
+// which is offline too, and still admits a revoked client.
+func TestCallersBesideManyOfflineClusters(t *testing.T) {
+	s := startWhySession(t)
+	for i := range 40 {
+		shop := fmt.Sprint("branch-", i)
+		s.write("Cluster " + shop + ": {}")
+		s.confirm(shop)
+	}
+	s.deliver("Client catalog/till: {allow: [GET /]}")
+	s.write("Group prod: {placements: [{apps: [catalog], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}")
+	s.write("Service catalog: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [frontend]}")
+
+	var table response.Callers
+	s.decode("--callers catalog", &table)
+	var rows []string
+	for _, row := range table.Callers {
+		rows = append(rows, row.Client+" "+row.Label())
+	}
+	want := []string{"shop/prod/catalog allowed", "shop/prod/frontend some requests", "shop/prod/till some requests"}
+	if !slices.Equal(rows, want) {
+		t.Errorf("the rows are %q, want %q", rows, want)
+	}
 }
 
 // TestWhyOutdatedClusters covers calls where one of the two clusters has not received a change yet.

@@ -74,7 +74,8 @@ func (in *callQuery) servingClusters(s *subject) []intent.Path {
 	}
 	server := *s
 	server.app = workload{group: s.service.Path.Group(), name: s.service.ServiceSpec().App}
-	return in.appClusters(&server)
+	clusters, _ := in.appClusters(&server) // undecided clusters would use up the revisions that are evaluated for known servers
+	return clusters
 }
 
 // acknowledgedStates returns the latest State, and those that servers have acknowledged. A cluster that is behind may still admit a

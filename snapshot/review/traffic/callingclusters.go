@@ -13,12 +13,13 @@ import (
 )
 
 // appClusters returns the clusters on which the subject's app is placed, now or in the configuration that they still have.
-// It includes quarantined clusters, which keep allowing their own calls.
-func (in *callQuery) appClusters(s *subject) []intent.Path {
+// It includes quarantined clusters, which keep allowing their own calls. undecided lists the clusters that are behind, and whose
+// configuration is unknown.
+func (in *callQuery) appClusters(s *subject) (clusters, undecided []intent.Path) {
 	placed := s.clustersOf(s.known, &s.app)
 	group := s.known.Get(s.app.group)
 	if group == nil {
-		return placed
+		return placed, nil
 	}
 	var others []intent.Path
 	for record := range in.latest.List(intent.KindCluster, "") {
@@ -28,22 +29,26 @@ func (in *callQuery) appClusters(s *subject) []intent.Path {
 	}
 	in.loadRevisions(others...)
 
+	var former []intent.Path
 	revisions := map[intent.Revision]bool{}
-	others = slices.DeleteFunc(others, func(cluster intent.Path) bool {
+	for _, cluster := range others {
 		revision := in.confirmations[cluster].Revision
 		hasSamePlacements := revision >= max(group.Revision(), in.latest.Get(cluster).Revision()) && len(in.latest.ActiveRollouts()) == 0
 		if revision == 0 || hasSamePlacements {
-			return true
+			continue
 		}
 		isOverLimit := !revisions[revision] && len(revisions) >= maxRevisions
-		if isOverLimit || in.evidenceOf(cluster).Message != "" { // the app may have run there
-			return in.isForeign(s) // see newSubject
+		if isOverLimit || in.evidenceOf(cluster).Message != "" {
+			undecided = append(undecided, cluster)
+			continue
 		}
 		revisions[revision] = true
-		return !in.wasAppPlaced(s, cluster)
-	})
+		if in.wasAppPlaced(s, cluster) {
+			former = append(former, cluster)
+		}
+	}
 	isDeleted := func(cluster intent.Path) bool { return in.latest.Get(cluster) == nil }
-	return slices.DeleteFunc(slices.Clone(state.UniteClusters(placed, others)), isDeleted)
+	return slices.DeleteFunc(slices.Clone(state.UniteClusters(placed, former)), isDeleted), undecided
 }
 
 // wasAppPlaced reports whether the configuration that a cluster has acknowledged places the subject's app on it.
@@ -58,7 +63,10 @@ func (in *callQuery) explainEverywhere(ctx context.Context, q Question) (*respon
 	if err != nil {
 		return nil, err
 	}
-	clusters := in.appClusters(s)
+	clusters, undecided := in.appClusters(s)
+	if !in.isForeign(s) { // see newSubject
+		clusters = state.UniteClusters(clusters, undecided)
+	}
 	if len(clusters) <= 1 {
 		q.Cluster = cmp.Or(clusters...)
 		return in.explainOnCluster(ctx, q)
