@@ -646,13 +646,20 @@ func TestWhySeveralClusters(t *testing.T) {
 // which is offline too, and still admits a revoked client.
 func TestCallersBesideManyOfflineClusters(t *testing.T) {
 	s := startWhySession(t)
-	for i := range 40 {
-		shop := fmt.Sprint("branch-", i)
-		s.write("Cluster " + shop + ": {}")
+	var shops []string
+	for i := range 70 {
+		shops = append(shops, fmt.Sprint("branch-", i))
+	}
+	s.write("Cluster " + strings.Join(shops, ": {}\nCluster ") + ": {}")
+	placements := "{apps: [catalog], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}"
+	s.write("Group prod: {placements: [" + placements + ", {apps: [admin], clusters: [" + strings.Join(shops, ", ") + "]}]}")
+	s.write("Service admin: {port: 8080, protocol: HTTP, targetPort: 8080}")
+	for _, shop := range shops {
+		s.write("Cluster " + shop + ": {region: east}")
 		s.confirm(shop)
 	}
+	s.write("Group prod: {placements: [" + placements + "]}")
 	s.deliver("Client catalog/till: {allow: [GET /]}")
-	s.write("Group prod: {placements: [{apps: [catalog], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}")
 	s.write("Service catalog: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [frontend]}")
 
 	var table response.Callers
