@@ -72,8 +72,11 @@ func (w *write) mayLeaveStaleCopies(unit intent.Path) bool {
 	if d.Old.MayUseAmbient() || d.New.MayUseAmbient() {
 		return slices.ContainsFunc(oldClusters, w.mayHaveStaleCopies) || slices.ContainsFunc(newClusters, w.mayHaveStaleCopies)
 	}
-	if unit.Kind() == intent.KindGroup || !slices.ContainsFunc(oldClusters, w.mayHaveStaleCopies) {
+	if !slices.ContainsFunc(oldClusters, w.mayHaveStaleCopies) {
 		return false
+	}
+	if unit.Kind() == intent.KindGroup { // its only security policy is the one that closes its namespace
+		return before.ClosesNamespace()
 	}
 	if unit.Kind() != intent.KindService || after == nil || before.ServiceSpec().ExternalSupport {
 		return true

@@ -118,6 +118,32 @@ func TestChangesThatNeedPruning(t *testing.T) {
 	}
 }
 
+// TestClosingPolicyNeedsPruning removes the policy that closes a namespace from a cluster whose bundle is applied by hand.
+func TestClosingPolicyNeedsPruning(t *testing.T) {
+	const documents = `{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: mill, labels: {tier: mill}}, spec: {delivery: bundle}}
+---
+{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default},
+  spec: {namespace: default, undeclared: deny, placements: [{apps: [till], selector: {tier: mill}}]}}`
+	for name, edit := range map[string]*strings.Replacer{
+		"reopening":        strings.NewReplacer("undeclared: deny, ", ""),
+		"another label":    strings.NewReplacer("labels: {tier: mill}", "labels: {tier: old}"),
+		"another selector": strings.NewReplacer("selector: {tier: mill}", "selector: {tier: new}"),
+	} {
+		h := newHub(t)
+		var got []warning.Warning
+		for _, text := range []string{documents, edit.Replace(documents)} {
+			var ops []intent.Op
+			for _, d := range fleettest.ParseDocuments(t, text) {
+				ops = append(ops, fleettest.DocumentOps(t, d)...)
+			}
+			got = h.mustSubmit(confirmed, ops...).Warnings
+		}
+		if !slices.Contains(warning.Strings(got), staleCopyWarning("mill")[0]) {
+			t.Errorf("%s: got %q", name, warning.Strings(got))
+		}
+	}
+}
+
 // TestStaleCopyWarningByWrite changes the intents of a cluster whose bundle duplicates xDS.
 func TestStaleCopyWarningByWrite(t *testing.T) {
 	rule, external := service+"/clients/c/rules/ap", service.Parent()+"/external-services/pay"
