@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
@@ -142,6 +143,7 @@ func TestGrowingFleetKeepsPerClusterNames(t *testing.T) {
 // TestRevocationInLargeRegions revokes a client of a service that each of 340 shops may call in 84 other shops.
 func TestRevocationInLargeRegions(t *testing.T) {
 	s := start(t)
+	s.delivery.BuildTimeout = time.Hour // the race detector makes the first build slow
 	service := func(clients int) string {
 		return putChainService(chainService, `,"scope":"region","peers":"deny"`+chainClients(clients, 0))
 	}
