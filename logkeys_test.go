@@ -114,7 +114,9 @@ func jsonType(goType types.Type) string {
 // typeCheck returns the types in this module's packages that are part of program, and depend on package slog.
 func typeCheck(t *testing.T, positions *token.FileSet, program string) *types.Info {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}", program).Output()
+	cmd := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}", program)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as in `make build`; a run with the race detector would otherwise compile everything again
+	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("compile %s: %v", program, err)
 	}
