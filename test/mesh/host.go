@@ -36,7 +36,7 @@ func newHost(t testing.TB, ip string) *Host {
 	h := &Host{IP: ip, Dir: filepath.Join(runDir, name), netns: name}
 	h.lookup = (&net.Resolver{PreferGo: true, Dial: h.dialAddr}).LookupHost
 	runInRoot(t, fmt.Sprintf("mkdir %s; ip netns add %s; ip -n %[2]s link set lo up", h.Dir, name))
-	t.Cleanup(func() { runInRoot(t, "ip netns delete "+name) })
+	t.Cleanup(func() { runInRoot(t, fmt.Sprintf("ip netns delete %s; rm -rf %s", name, h.Dir)) })
 	return h
 }
 

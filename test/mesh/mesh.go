@@ -117,6 +117,7 @@ func (o owner) TempDir() string {
 	if err != nil {
 		o.Fatal(err)
 	}
+	o.Cleanup(func() { check(o, os.RemoveAll(dir)) })
 	return dir
 }
 
