@@ -92,6 +92,32 @@ func closingPolicies(st *state.State, namespace string, cluster *intent.Object) 
 	return out
 }
 
+// servicesClosedOnlyIn returns the services, of any group, whose pods on some cluster receive a group's closing policy in st but not
+// in other.
+func servicesClosedOnlyIn(st, other *state.State, path intent.Path) (services []intent.Path) {
+	group := st.Get(path)
+	if !group.ClosesNamespace() || group == other.Get(path) {
+		return nil
+	}
+	namespace := group.GroupSpec().Namespace
+	hasPolicy := func(in *state.State, cluster intent.Path) bool {
+		return slices.Contains(plan.ClosingGroups(in, namespace, in.Get(cluster)), in.Get(path))
+	}
+	var clusters []*intent.Object
+	for _, cluster := range plan.GroupClusters(st, group) {
+		if hasPolicy(st, cluster) && !hasPolicy(other, cluster) {
+			clusters = append(clusters, st.Get(cluster))
+		}
+	}
+	for service := range st.ServicesInNamespace(namespace) {
+		servers := st.Placement(service.Path.Group(), service.ServiceSpec().App)
+		if slices.ContainsFunc(clusters, servers.Includes) {
+			services = append(services, service.Path)
+		}
+	}
+	return services
+}
+
 func (o object) closesNamespace() bool {
 	return !o.isRaw() && o.Labels[resource.ClosingPolicyLabel] != ""
 }

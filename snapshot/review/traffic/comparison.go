@@ -215,6 +215,8 @@ func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
 	for _, path := range units {
 		before, after := old.Get(path), next.Get(path)
 		switch path.Kind() {
+		case intent.KindGroup: // a closing policy is part of every listener in its namespace
+			add(servicesClosedOnlyIn(old, next, path), servicesClosedOnlyIn(next, old, path))
 		case intent.KindGeneratorResult:
 			add(plan.ClusterUnits(next, path.ResultCluster()))
 		case intent.KindIstioResource:

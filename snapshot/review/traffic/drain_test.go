@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -49,6 +50,46 @@ func TestDrains(t *testing.T) {
 		}
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step.name, diff)
+		}
+	}
+}
+
+// A closing policy is in the listeners of all pods in its namespace, including those of other groups.
+func TestDrainsOfClosedNamespace(t *testing.T) {
+	store := fleettest.Clusters(t, 2)
+	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
+	store.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
+	closing := func(group int, namespace string, cluster int, annotations ...string) intent.Op {
+		spec := fleettest.GroupSpec(namespace, cluster, cluster)
+		spec.Undeclared = "deny"
+		return fleettest.PutOp(t, fleettest.GroupPath(group), spec, annotations...)
+	}
+	drained := []string{"open connections to svc0.shop.mesh.internal on c0 will be closed within 45 s, because the pods' policies change"}
+	for _, step := range []struct {
+		name string
+		op   intent.Op
+		want []string
+	}{
+		{"closed on another cluster", closing(1, "shop", 1), nil},
+		{"closed on the service's cluster", closing(1, "shop", 0), drained},
+		{"a comment", closing(1, "shop", 0, "why", "because"), nil},
+		{"closed by a second group", closing(2, "shop", 0), drained},
+		{"the second group is deleted", fleettest.RemoveOp(fleettest.GroupPath(2)), drained},
+		{"another namespace", closing(1, "office", 0), drained},
+		{"closed again", closing(1, "shop", 0), drained},
+		{"reopened", fleettest.PutOp(t, fleettest.GroupPath(1), fleettest.GroupSpec("shop", 0, 0)), drained},
+	} {
+		old, next, changes := store.MustChange(t, step.op)
+		var got []string
+		for _, d := range effectsOf(t, old, next, changes).Drains {
+			got = append(got, d.Text)
+		}
+		if diff := cmp.Diff(step.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", step.name, diff)
+		}
+		isCompared := slices.Contains(newComparison(newFleet(nil, old, next), changes, nil).units, fleettest.ServicePath(0, 0))
+		if isCompared && step.want == nil {
+			t.Errorf("%s: the calls to the service are compared, although the write can't affect them", step.name)
 		}
 	}
 }
