@@ -95,6 +95,7 @@ func TestLosses(t *testing.T) {
 		}
 		return out
 	}
+	closed := group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.Undeclared = v1.UndeclaredDeny }))
 	withoutMesh := service(func(s *v1.ServiceSpec) { s.ServiceMesh = "none" })
 	exposed := service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
 	const (
@@ -230,6 +231,18 @@ func TestLosses(t *testing.T) {
 			shops + "NetworkPolicy bank/own would no longer restrict connections from the pods in bank",
 			shops + "anyone could call the pods in bank, which would lose their NetworkPolicy",
 		}},
+		"a raw NetworkPolicy goes from a closed namespace": {
+			slices.Concat(closed, policy("NetworkPolicy", "shop", `{"podSelector":{"matchLabels":{"app":"db"}}}`, "shop")), remove(raw),
+			[]string{shops + "callers without mutual TLS could connect to the pods with app=db in shop, which would lose their NetworkPolicy"},
+		},
+		"a raw NetworkPolicy admits every pod in a closed namespace": {
+			slices.Concat(closed, policy("NetworkPolicy", "shop", `{"podSelector":{"matchLabels":{"app":"db"}}}`, "shop")),
+			policy("NetworkPolicy", "shop", `{"podSelector":{"matchLabels":{"app":"db"}},"ingress":[{}]}`, "shop"),
+			[]string{shops + "callers without mutual TLS could connect to the pods with app=db in shop, which would lose their NetworkPolicy"},
+		},
+		"a closed namespace replaces a raw AuthorizationPolicy": {
+			slices.Concat(closed, policy("AuthorizationPolicy", "shop", `{"selector":{"matchLabels":{"app":"db"}}}`, "shop")), remove(raw), nil,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := fleettest.NewMemoryStore()

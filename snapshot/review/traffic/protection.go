@@ -188,7 +188,8 @@ func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWi
 		if before.requiresMutualTLS && !after.requiresMutualTLS {
 			lost = append(lost, "mutual TLS")
 		}
-		isReplaced := !before.refusesMesh && after.refusesMesh
+		// A closed namespace is no replacement, because its undeclared pods may have no sidecar.
+		isReplaced := !before.refusesMesh && after.refusesMesh && !next.isShutOff()
 		if before.hasNetworkPolicy && !after.hasNetworkPolicy && !isReplaced {
 			lost = append(lost, "their NetworkPolicy")
 		}
