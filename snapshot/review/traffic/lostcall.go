@@ -193,15 +193,20 @@ func (c *comparison) lostCalls(tooLarge sets.Set[intent.Path], canRead func(inte
 }
 
 // successorsOf returns the call itself if cluster still makes it. Otherwise it returns the candidates that are new on cluster or,
-// for callers outside the mesh, all candidates on cluster.
+// for callers outside the mesh, the same service's candidates on cluster.
 func (c *comparison) successorsOf(key callKey, candidates []callKey, cluster string) []callKey {
 	if _, isListed := c.after.waysOf(key)[cluster]; isListed {
 		return []callKey{key}
 	}
 	return slices.DeleteFunc(slices.Clone(candidates), func(k callKey) bool {
+		if _, isListed := c.after.waysOf(k)[cluster]; !isListed {
+			return true
+		}
+		if k.from == string(response.NodeOutside) {
+			return c.after.calls[k].intent != c.before.calls[key].intent
+		}
 		_, wasListed := c.before.waysOf(k)[cluster]
-		_, isListed := c.after.waysOf(k)[cluster]
-		return !isListed || (wasListed && k.from != string(response.NodeOutside))
+		return wasListed
 	})
 }
 

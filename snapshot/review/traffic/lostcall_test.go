@@ -43,6 +43,19 @@ func TestLostCalls(t *testing.T) {
 	}
 	scoped := service(func(s *v1.ServiceSpec) { s.Scope = v1.ScopeCluster })
 	exposed := slices.Concat(cluster(0, "dc", withIngress), service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" }))
+	withTCPPort := func(s *v1.ClusterSpec) {
+		withIngress(s)
+		s.Gateways[1].TCPPorts = []v1.PortMapping{{Port: 5432, TargetPort: 5432}}
+	}
+	database := func(port int) ops { // another service of the same app
+		return put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) {
+			s.Protocol, s.Port = "TCP", port
+			s.ExternalSupport, s.ExternalName = true, "db.example.com"
+		}))
+	}
+	partner := put(fleettest.ServicePath(0, 1)+"/clients/partner", &intent.ClientSpec{App: "partner", CIDRs: []string{"198.51.100.0/24"}})
+	bothExposed := slices.Concat(cluster(0, "dc", withTCPPort), exposed[1:], database(5432), partner)
+	renamed := service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "www.example.com" })
 	described := service(func(s *v1.ServiceSpec) { s.OpenPorts = []int{9090} }) // makes the guard evaluate the service
 	allowsNothing := slices.Concat(remove(client+"/rules/ap"), put(client, edited(fleettest.ClientSpec(), func(s *intent.ClientSpec) { s.Access = v1.AccessListed })))
 	bank := func(edit func(*v1.ExternalServiceSpec)) ops {
@@ -56,6 +69,7 @@ func TestLostCalls(t *testing.T) {
 		unreachable = " has no east-west gateway address, so its instances are unreachable from this cluster: add an address to its gateways"
 		otherRegion = fails + "the client's calls fail, because the service's scope is region and no cluster that runs the service has the same value for that scope as this cluster: " +
 			"place app server on a cluster with the same value, or widen the scope"
+		notExposed   = "on c0: calls from outside the mesh to db.example.com would fail: no ingress gateway exposes the service"
 		nowhere      = fails + "the service does not run on any cluster: add app server to its group's placements"
 		needSidecars = fails + "ambient mode does not support calls between clusters, so the client and the service need sidecars: " +
 			"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
@@ -74,6 +88,9 @@ func TestLostCalls(t *testing.T) {
 		"a placement without clusters":  {nil, place("cd", "shop"), []string{"on c1, c2: " + nowhere}},
 		"the only cluster is deleted":   {nil, remove(fleettest.ClusterPath(0)), []string{"on c1, c2: " + nowhere}},
 		"a lost ingress gateway":        {exposed, cluster(0, "dc", plain), []string{"on c0: calls from outside the mesh to shop.example.com would fail: no ingress gateway exposes the service"}},
+		"a lost port of the ingress":    {bothExposed, cluster(0, "dc", withIngress), []string{notExposed}},
+		"a port that the ingress lacks": {bothExposed, database(5433), []string{notExposed}},
+		"a lost port and a new name":    {bothExposed, slices.Concat(database(5433), renamed), []string{notExposed}},
 		"a missing egress gateway":      {bank(func(*v1.ExternalServiceSpec) {}), bank(func(s *v1.ExternalServiceSpec) { s.EgressGateway = true }), []string{"on c1, c2: calls from client to bank.example.com would fail: the cluster has no usable egress gateway"}},
 		"a raw policy refuses everyone": {nil, put(fleettest.IstioResourcePath(0, 0), rawPolicySpec("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{}]}`, "dc")), []string{"on c1, c2: " + fails + "the service allows no calls from this caller"}},
 		"the service turns ambient":     {nil, cluster(0, "dc", ambient), []string{"on c1, c2: " + needSidecars}},
@@ -94,6 +111,7 @@ func TestLostCalls(t *testing.T) {
 		"another port and name":          {nil, service(func(s *v1.ServiceSpec) { s.Port, s.ServiceName = 80, "other" }), nil},
 		"the service is deleted":         {nil, remove(in), nil},
 		"an exposing cluster is deleted": {slices.Concat(exposed, cluster(3, "dc", withIngress)), remove(fleettest.ClusterPath(0)), nil},
+		"another external name":          {bothExposed, renamed, nil},
 		"the exposure ends":              {exposed, slices.Concat(cluster(0, "dc", plain), put(in, fleettest.ServiceSpec(0))), nil},
 		"a client goes with the scope":   {nil, slices.Concat(scoped, remove(client)), nil},
 		"the last rule is revoked":       {nil, slices.Concat(described, allowsNothing), nil},
