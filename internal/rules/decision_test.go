@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -86,8 +87,10 @@ func hasUntrackedChange(earlier, s *state.State) bool {
 	})
 }
 
-// effectOf describes the result of a write. It omits the names of new rollouts and draining routes, and the
-// versions in a rollout's change, because they contain the revision at which the write was evaluated.
+var narrowedRule = regexp.MustCompile(`narrowed-\d+`)
+
+// effectOf describes the result of a write. It omits the names of new rollouts, draining routes and narrowed rules,
+// and the versions in a rollout's change, because they contain the revision at which the write was evaluated.
 func effectOf(t testingT, s *state.State, r Result, err error) []string {
 	lines := []string{fmt.Sprintln(r.Revision, r.Effects, r.Repeated, r.Lease, err, maps.Collect(vipsOf(s).Scan))}
 	for _, c := range slices.Concat(r.Changes, r.Documents) {
@@ -106,7 +109,7 @@ func effectOf(t testingT, s *state.State, r Result, err error) []string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		lines = append(lines, string(text))
+		lines = append(lines, narrowedRule.ReplaceAllString(string(text), "narrowed-REVISION"))
 	}
 	return lines
 }
