@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"maps"
 	"net/http"
 	"net/url"
 	"path/filepath"
@@ -45,36 +44,54 @@ func bundleHashes(t *testing.T, c *client.Client) map[string]string {
 	return hashes
 }
 
-// writeRandomFleet writes a fleet of 20 clusters to the hub, one object at a time. It then deletes some of the
-// clients and client rules, because the store writes explicit restrictions when these are deleted.
+// writeRandomFleet writes a fleet of 20 clusters to the hub. It then deletes some of the clients and client rules,
+// because the store writes explicit restrictions when these are deleted.
 func writeRandomFleet(t *testing.T, c *client.Client) {
 	t.Helper()
 	seed := fleettest.FleetSeeds()[0]
 	t.Logf("to repeat a failure: -fleet-seed %d", seed)
 	roll := fleettest.SeededDice(seed)
 	fleet := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 20, Groups: 8, PerGroup: 3, Namespaces: 4}, fleettest.NewTally())
-	written := map[intent.Path]bool{}
+	if len(fleet.Writes) < 100 {
+		t.Errorf("the fleet has only %d writes", len(fleet.Writes))
+	}
+	remove := func(p intent.Path) error {
+		_, err := c.Do(t.Context(), client.Request{Method: http.MethodDelete, Path: p.URL()})
+		return err
+	}
+
+	// The hub may reject all clients of the random fleet, so one more cluster has a rule that can always be deleted.
+	putEach(t, c, slices.Concat(
+		[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(20), fleettest.ClusterSpec(20))},
+		fleettest.GroupOps(t, 8, fleettest.GroupSpec("fixed", 20, 20)),
+		fleettest.ServiceOps(t, 8, 0)))
+	if err := remove(fleettest.ServicePath(8, 0) + "/clients/c/rules/ap"); err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range putEach(t, c, fleet.Writes) {
+		if kind := p.Kind(); (kind == intent.KindClient || kind == intent.KindClientRule) && roll("delete", 3) == 0 {
+			_ = remove(p) // a rule may have gone with its client, and some deletions need a confirmation
+		}
+	}
+}
+
+// putEach writes objects to the hub one at a time, and returns the sorted paths of those that it accepts. The hub validates more
+// than RandomFleet does.
+func putEach(t *testing.T, c *client.Client, ops []intent.Op) (accepted []intent.Path) {
+	t.Helper()
 	store := fleettest.NewMemoryStore() // composes the documents
-	for _, op := range fleet.Writes {
+	for _, op := range ops {
 		store.MustApply(t, op)
 		body, err := document.Marshal(store.State().Get(op.Path.Document())) // with its private keys
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = c.Do(t.Context(), client.Request{Method: http.MethodPut, Path: op.Path.Document().URL(), Body: body})
-		written[op.Path] = written[op.Path] || err == nil // Istio's validation may reject the object, because RandomFleet does not run that validation
-	}
-	deleted := 0
-	for _, p := range slices.Sorted(maps.Keys(written)) {
-		if kind := p.Kind(); (kind == intent.KindClient || kind == intent.KindClientRule) && roll("delete", 3) == 0 {
-			if _, err := c.Do(t.Context(), client.Request{Method: http.MethodDelete, Path: p.URL()}); err == nil {
-				deleted++
-			}
+		if _, err := c.Do(t.Context(), client.Request{Method: http.MethodPut, Path: op.Path.Document().URL(), Body: body}); err == nil {
+			accepted = append(accepted, op.Path)
 		}
 	}
-	if len(written) < 100 || deleted == 0 {
-		t.Errorf("only %d objects were written, and %d deleted", len(written), deleted)
-	}
+	slices.Sort(accepted)
+	return slices.Compact(accepted)
 }
 
 // TestExport exports one hub's objects and applies them to an empty hub, with the keys put back. Each cluster must have the same bundle
