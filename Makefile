@@ -173,7 +173,7 @@ list-tests:
 	@echo $(filter-out check-results,$(ALL_TESTS))
 
 .PHONY: test-all
-test-all: build-gotestsum install-kubernetes ## Run all tests at full length, with new seeds. Requires Linux and root. Takes about five hours on two cores.
+test-all: build-gotestsum install-kubernetes ## Run all tests at full length, with new seeds. Requires Linux and root. Takes four to five hours on two cores.
 	rm -rf $(BIN)/results && mkdir $(BIN)/results
 	@TEST_RESULTS=$(BIN)/results ./tools/timed-make.sh $(ALL_TESTS)
 
