@@ -284,6 +284,7 @@ func TestEarlierBundleIsQueued(t *testing.T) {
 
 func TestQueueTimeout(t *testing.T) {
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.TenantTimeout = time.Nanosecond })
+	s.waitForSnapshots() // or the time limit expires before the request reaches the queue
 	defer s.handler.(*intentapi.API).BlockBundleQueue()()
 	diff(t, "detail", "this node is busy with the bundles of other clusters; try again",
 		s.withToken(issuer.Token("installer")).rejection(503, "GET", edge1URL+"/bundle", ""))
