@@ -281,6 +281,11 @@ func TestPanicKeepsLastObjects(t *testing.T) {
 func TestPanicInFirstBuild(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("x", 1)))
+	// This build also fills the tables that are computed once per process, which would otherwise repeat the panic forever.
+	if !newBuiltCache(m).Snapshot(fleettest.ClusterPath(1)).IsComplete() {
+		t.Fatal("the snapshot of cluster 1 is incomplete without a panic")
+	}
+
 	newSpec := resource.Types[resource.VirtualService].NewSpec
 	defer func() { resource.Types[resource.VirtualService].NewSpec = newSpec }()
 	resource.Types[resource.VirtualService].NewSpec = func() proto.Message { panic("a defect") }
