@@ -52,9 +52,9 @@ type ExternalServiceSpec struct {
 	// supported.
 	//
 	// Proxies recognize HTTP calls by host, TLS connections by server name, and all other protocols by destination
-	// address. With `resolution: STATIC`, the destination addresses are those in `endpoints`, and two hosts can't use
-	// the same address and port. With `resolution: DNS`, the host is assigned virtual addresses, and Istio's DNS
-	// capture resolves the host name to them. Any other host that has `endpoints` is also assigned virtual addresses.
+	// address. With `resolution: STATIC` and one endpoint, that endpoint is the destination address, and two hosts
+	// can't use the same address and port. Otherwise the host is assigned virtual addresses, and Istio's DNS capture
+	// resolves the host name to them. Any other host that has `endpoints` is also assigned virtual addresses.
 	// The pods of the namespace can reach such a host only on the ports that external services declare.
 	//
 	// Defaults to HTTPS for port 443, to HTTP for port 80 unless `resolution` is STATIC, and otherwise to TCP.
@@ -67,6 +67,10 @@ type ExternalServiceSpec struct {
 	//   a protocol that carries no host name.
 	Resolution string `json:"resolution,omitempty" jsonschema:"enum=DNS,enum=STATIC,enum=NONE,default=DNS"`
 	// The host names or IP addresses to send calls to. Defaults to the host itself.
+	//
+	// If there are several, calls to the host are balanced among them. A call to one of the addresses is not part of
+	// the external service: it bypasses `tls` and `egressGateway`, and `REGISTRY_ONLY` refuses it. If apps call the
+	// addresses, write one document for each address.
 	Endpoints []string `json:"endpoints,omitempty"`
 	// Makes the mesh originate TLS for the app's calls. The server's certificate must be valid for the name in `sni`,
 	// and be signed by `caCertificate` or by the CA in the `credentialName` Secret. If neither is set, it must be
@@ -168,13 +172,14 @@ func (o *ExternalServiceSpec) TargetPort() int {
 // and TLS in the SNI.
 func (o *ExternalServiceSpec) IsOpaque() bool { return !o.Protocol.IsHTTP() && !o.Protocol.IsTLS() }
 
-// Addresses returns the external service's IP addresses if proxies recognize calls to it by their destination
-// address. Otherwise it returns nil.
-func (o *ExternalServiceSpec) Addresses() []string {
-	if o.IsOpaque() && o.Resolution == "STATIC" {
-		return o.Endpoints
+// Address returns the external service's IP address if proxies recognize calls to it by that destination address.
+// Otherwise it returns "". Several endpoints are never recognized in that way, because Istio would balance a call to one
+// of them among all of them.
+func (o *ExternalServiceSpec) Address() string {
+	if o.IsOpaque() && o.Resolution == "STATIC" && len(o.Endpoints) == 1 {
+		return o.Endpoints[0]
 	}
-	return nil
+	return ""
 }
 
 // IsPlain reports whether proxies pass calls to the external service through unchanged, without redirecting or
@@ -188,7 +193,7 @@ func (o *ExternalServiceSpec) IsPlain() bool {
 //   - A host with an opaque protocol, whose ServiceEntry would otherwise capture all calls to its port.
 //   - A host with explicit endpoints, which may have no DNS record of its own.
 func (o *ExternalServiceSpec) NeedsVIP() bool {
-	return len(o.Addresses()) == 0 && (o.IsOpaque() || len(o.Endpoints) > 0)
+	return o.Address() == "" && (o.IsOpaque() || len(o.Endpoints) > 0)
 }
 
 // Validate adds the violations that can be detected without other documents to v.

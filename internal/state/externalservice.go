@@ -25,7 +25,7 @@ func addExternalServiceKeys(namespace string, o *v1.ExternalServiceSpec, add fun
 	add(ByExternalService, namespace+"/"+host)
 	add(ByExternalServiceHost, host)
 	add(ByInstanceHost, hostOfInstance(host))
-	for _, address := range o.Addresses() {
+	if address := o.Address(); address != "" {
 		add(ByExternalServiceAddress, externalServiceAddressKey(namespace, address, o.Port))
 	}
 	if o.NeedsVIP() {
@@ -110,17 +110,19 @@ func checkSharedPort(o *v1.ExternalServiceSpec, v *field.Violations, other *inte
 // findSameAddresses finds other hosts in the namespace whose calls proxies identify by the same address and
 // port.
 func (f *conflictFinder) findSameAddresses(spec *v1.ExternalServiceSpec) {
-	for i, address := range spec.Addresses() {
-		key := externalServiceAddressKey(f.state.Namespace(f.own.Path), address, spec.Port)
-		for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceAddress, key)) {
-			if other.ExternalServiceSpec().ExternalServiceName == spec.ExternalServiceName {
-				continue
-			}
-			f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
-				v.In("endpoints").At(i).Add("port %d of %s on cluster %s is already used by another host in %s, and %s carries no host name: use the same externalServiceName for both",
-					spec.Port, address, cluster, document.Mention(other.Path), spec.Protocol)
-			})
+	address := spec.Address()
+	if address == "" {
+		return
+	}
+	key := externalServiceAddressKey(f.state.Namespace(f.own.Path), address, spec.Port)
+	for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceAddress, key)) {
+		if other.ExternalServiceSpec().ExternalServiceName == spec.ExternalServiceName {
+			continue
 		}
+		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
+			v.In("endpoints").At(0).Add("port %d of %s on cluster %s is already used by another host in %s, and %s carries no host name: use the same externalServiceName for both",
+				spec.Port, address, cluster, document.Mention(other.Path), spec.Protocol)
+		})
 	}
 }
 

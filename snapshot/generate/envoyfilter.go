@@ -87,8 +87,11 @@ func aggregatePatch(e *plan.Entry, aggregate plan.Aggregate, port int) *networki
 // the entry's host if name is empty.
 func clusterPatch(e *plan.Entry, name string, fields map[string]any) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	context := networking.EnvoyFilter_SIDECAR_OUTBOUND
-	if e.IsForIngress {
+	switch {
+	case e.IsForIngress:
 		context = networking.EnvoyFilter_GATEWAY
+	case e.CrossesClusters(): // a client may be a gateway, which would otherwise send all calls to other clusters
+		context = networking.EnvoyFilter_ANY
 	}
 	value, err := structpb.NewStruct(fields)
 	if err != nil {

@@ -133,8 +133,8 @@ func planExternalService(st *state.State, unit, cluster *intent.Object, out *rep
 // addresses returns the addresses that apps dial: the service's own, or virtual ones.
 func (e *ExternalService) addresses(st *state.State, cluster *intent.Object) (out []string) {
 	for _, o := range e.Calls {
-		if own := o.Spec.Addresses(); len(own) > 0 {
-			return own
+		if own := o.Spec.Address(); own != "" {
+			return []string{own}
 		}
 		if o.Spec.NeedsVIP() {
 			out = virtualAddresses(st.VIP(e.Host), cluster.ClusterSpec())

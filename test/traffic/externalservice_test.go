@@ -263,3 +263,45 @@ func expectTLSFailure(t *testing.T, from *mesh.Pod, host string) {
 		return nil
 	})
 }
+
+// TestExternalAddresses checks that a call to the address of a database reaches that database, and that calls to a name with two
+// addresses are balanced.
+func TestExternalAddresses(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	primary, replica := m.Outside(t, "", 5432), m.Outside(t, "", 5432)
+	pay := m.Cluster(t, "a").Pod(t, mesh.PodConfig{App: "pay"})
+	database := func(name string, addresses ...string) string {
+		return fmt.Sprintf(`
+---
+apiVersion: meshwright.io/v1
+kind: ExternalService
+metadata: {name: %[1]s, project: "${NS}", group: prod}
+spec: {app: pay, externalServiceName: "%[1]s.${NS}.example", port: 5432, resolution: STATIC, endpoints: [%[2]s]}
+`, name, strings.Join(addresses, ", "))
+	}
+	expectOnly := func(host string, server *mesh.Outside) {
+		t.Helper()
+		for range 20 {
+			if got := makeCall(t, pay, "GET http://"+host+":5432"); got.Echo.Server != server.IP {
+				t.Fatalf("a call to %s gets %v, want an answer from %s", host, got, server.IP)
+			}
+		}
+	}
+	check := func() {
+		t.Helper()
+		expectAnswerFrom(t, pay, mesh.Expand(t, "http://db.${NS}.example:5432"), primary.IP)
+		expectAnswerFrom(t, pay, mesh.Expand(t, "http://db.${NS}.example:5432"), replica.IP)
+		expectOnly(primary.IP, primary)
+		expectOnly(replica.IP, replica)
+	}
+
+	m.Apply(t, groupDoc("", "pay=pay a")+database("db", primary.IP, replica.IP))
+	check()
+
+	// A document for one of the addresses applies to the calls to that address, beside the document for both.
+	m.Apply(t, database("primary", primary.IP))
+	expectUseOfCluster(t, pay, mesh.Expand(t, "primary.${NS}.example"), func() { pay.Call("GET", "http://"+primary.IP+":5432") })
+	expectOnly("primary.${NS}.example", primary)
+	check()
+}

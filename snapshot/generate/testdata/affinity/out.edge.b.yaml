@@ -163,7 +163,6 @@ spec:
     match:
       cluster:
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -22,8 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 192.0.2.1
-  - 2001:db8::1
+  - 240.241.220.61
   endpoints:
   - address: 192.0.2.1
   - address: 2001:db8::1

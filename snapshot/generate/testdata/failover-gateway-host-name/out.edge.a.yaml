@@ -338,7 +338,6 @@ spec:
     match:
       cluster:
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -353,7 +352,6 @@ spec:
       cluster:
         name: outbound|80||cart.shop.mesh.internal
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -370,7 +368,6 @@ spec:
       cluster:
         name: outbound|80|version-v1|cart.shop.mesh.internal
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -387,7 +384,6 @@ spec:
       cluster:
         name: outbound|80|version-v2|cart.shop.mesh.internal
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -767,7 +767,6 @@ spec:
     match:
       cluster:
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -782,7 +781,6 @@ spec:
       cluster:
         name: outbound|80||cart.shop.mesh.internal
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -799,7 +797,6 @@ spec:
       cluster:
         name: outbound|80|version-v1|cart.shop.mesh.internal
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -816,7 +813,6 @@ spec:
       cluster:
         name: outbound|80|version-v2|cart.shop.mesh.internal
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

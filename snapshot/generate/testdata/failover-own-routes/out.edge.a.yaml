@@ -146,7 +146,6 @@ spec:
     match:
       cluster:
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -161,7 +160,6 @@ spec:
       cluster:
         name: outbound|80||cart.shop.mesh.internal
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -209,7 +209,6 @@ spec:
     match:
       cluster:
         service: reviews.istio-system.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -224,7 +223,6 @@ spec:
       cluster:
         name: outbound|9080||reviews.istio-system.mesh.internal
         service: reviews.istio-system.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

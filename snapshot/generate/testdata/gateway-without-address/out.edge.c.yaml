@@ -153,7 +153,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

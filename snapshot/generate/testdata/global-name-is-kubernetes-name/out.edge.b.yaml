@@ -107,7 +107,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.svc.cluster.local
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

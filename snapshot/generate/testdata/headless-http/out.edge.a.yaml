@@ -277,7 +277,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -292,7 +291,6 @@ spec:
       cluster:
         name: outbound|9080||reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -309,7 +307,6 @@ spec:
       cluster:
         name: outbound|7000||reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

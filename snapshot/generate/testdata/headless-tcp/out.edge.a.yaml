@@ -314,7 +314,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -329,7 +328,6 @@ spec:
       cluster:
         name: outbound|9080||reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -346,7 +344,6 @@ spec:
       cluster:
         name: outbound|7000||reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -363,7 +360,6 @@ spec:
       cluster:
         name: outbound|9080|failback|reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -380,7 +376,6 @@ spec:
       cluster:
         name: outbound|7000|failback|reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

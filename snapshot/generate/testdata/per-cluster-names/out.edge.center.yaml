@@ -350,7 +350,6 @@ spec:
     match:
       cluster:
         service: printer.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -122,7 +122,6 @@ spec:
     match:
       cluster:
         service: cart.shop.svc.cluster.local
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

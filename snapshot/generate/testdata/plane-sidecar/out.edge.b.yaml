@@ -158,7 +158,6 @@ spec:
     match:
       cluster:
         service: headless.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -312,7 +311,6 @@ spec:
     match:
       cluster:
         service: remote.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -481,7 +479,6 @@ spec:
     match:
       cluster:
         service: spread.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

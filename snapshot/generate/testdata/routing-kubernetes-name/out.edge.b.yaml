@@ -220,7 +220,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.svc.cluster.local
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

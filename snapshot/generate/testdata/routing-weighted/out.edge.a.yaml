@@ -516,7 +516,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -531,7 +530,6 @@ spec:
       cluster:
         name: outbound|9080||reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -548,7 +546,6 @@ spec:
       cluster:
         name: outbound|9080|failback|reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -565,7 +562,6 @@ spec:
       cluster:
         name: outbound|9080|version-v1|reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -582,7 +578,6 @@ spec:
       cluster:
         name: outbound|9080|version-v1-on-failback--xnwtgpxd|reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -599,7 +594,6 @@ spec:
       cluster:
         name: outbound|9080|version-v2|reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -616,7 +610,6 @@ spec:
       cluster:
         name: outbound|9080|version-v2-on-failback--zvtrrqxj|reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

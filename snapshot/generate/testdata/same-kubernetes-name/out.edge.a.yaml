@@ -140,7 +140,6 @@ spec:
     match:
       cluster:
         service: reviews-two.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

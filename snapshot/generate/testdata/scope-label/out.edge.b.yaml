@@ -154,7 +154,6 @@ spec:
     match:
       cluster:
         service: stock.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -545,7 +545,6 @@ spec:
     match:
       cluster:
         service: stock.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -560,7 +559,6 @@ spec:
       cluster:
         name: outbound|8080||stock.shop.mesh.internal
         service: stock.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -387,7 +387,6 @@ spec:
     match:
       cluster:
         service: cart.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -168,7 +168,6 @@ spec:
     match:
       cluster:
         service: catalog.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -336,7 +335,6 @@ spec:
     match:
       cluster:
         service: loyalty.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -504,7 +502,6 @@ spec:
     match:
       cluster:
         service: orders.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -672,7 +669,6 @@ spec:
     match:
       cluster:
         service: prices.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -173,7 +173,6 @@ spec:
     match:
       cluster:
         service: ledger.depot.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -326,7 +325,6 @@ spec:
     match:
       cluster:
         service: stock.depot.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -546,7 +546,6 @@ spec:
     match:
       cluster:
         service: catalog.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

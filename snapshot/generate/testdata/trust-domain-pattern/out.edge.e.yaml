@@ -278,7 +278,6 @@ spec:
     match:
       cluster:
         service: catalog.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -304,7 +303,6 @@ spec:
     match:
       cluster:
         service: catalog.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

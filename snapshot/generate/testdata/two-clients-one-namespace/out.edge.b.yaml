@@ -280,7 +280,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -306,7 +305,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

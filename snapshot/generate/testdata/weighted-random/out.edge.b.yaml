@@ -223,7 +223,6 @@ spec:
     match:
       cluster:
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -238,7 +237,6 @@ spec:
       cluster:
         name: outbound|9080||reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
@@ -255,7 +253,6 @@ spec:
       cluster:
         name: outbound|9080|failback|reviews.shop.mesh.internal
         service: reviews.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

@@ -152,7 +152,6 @@ spec:
     match:
       cluster:
         service: gauge.tides.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:

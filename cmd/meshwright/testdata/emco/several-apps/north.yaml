@@ -209,7 +209,6 @@ spec:
     match:
       cluster:
         service: store.default.mesh.internal
-      context: SIDECAR_OUTBOUND
     patch:
       operation: MERGE
       value:
