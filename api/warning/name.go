@@ -222,7 +222,7 @@ const (
 	LocalityWeightsIgnored Name = "LocalityWeightsIgnored"
 	// MirrorIgnored means that a route's calls are not mirrored.
 	MirrorIgnored Name = "MirrorIgnored"
-	// RouteClientIgnored means that a route can't match a client that is a gateway or has ambient pods.
+	// RouteClientIgnored means that a route doesn't apply to a client that is a gateway or has ambient pods.
 	RouteClientIgnored Name = "RouteClientIgnored"
 	// RouteShadowsOther means that a route matches all of the calls of a later route.
 	RouteShadowsOther Name = "RouteShadowsOther"

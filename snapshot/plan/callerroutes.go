@@ -137,6 +137,9 @@ func (r *CallerRoutes) OfKubernetesName(caller Caller, port v1.ServicePort) []Ca
 	return readRoutes(p, p.Routes, caller, p.KubernetesHost, servers, port)
 }
 
+// SkipsRoutes reports whether caller is a gateway, which follows only the user's own routes. See [Client.IsGatewayIn].
+func (r *CallerRoutes) SkipsRoutes(caller Caller) bool { return r.plan.skipsRoutes(caller) }
+
 // HasNameConflict reports whether another service's Kubernetes name keeps this service from having an alias.
 func (r *CallerRoutes) HasNameConflict() bool { return r.plan.NameConflict != "" }
 
@@ -340,7 +343,7 @@ func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers [
 		return append(out, route)
 	}
 	switch {
-	case t == nil, len(t.ExportTo) > 0 && !slices.Contains(t.ExportTo, caller.Namespace):
+	case t == nil, len(t.ExportTo) > 0 && !slices.Contains(t.ExportTo, caller.Namespace), p.skipsRoutes(caller):
 	case port.Protocol.IsHTTP():
 		for _, r := range t.HTTP {
 			match, canMatch := r.matchesOf(caller, port.Port)

@@ -67,3 +67,19 @@ func (p *service) hasGatewayClient() bool {
 func IsGatewayClient(st *state.State, client *intent.Object) bool {
 	return client.ClientSpec().IngressGateway || intent.SelectsGateway(st.PodLabels(client))
 }
+
+// IsGatewayIn reports whether the client's pods in namespace are a gateway, although it is declared like an app. That is a gateway that
+// istiod deploys, or one of the cluster's ingress gateways. Istio's chart names a gateway's service account after the gateway.
+//
+// A gateway follows only the user's own route, and Istio doesn't chain VirtualServices, so the service's routes don't apply to its calls.
+func (c *Client) IsGatewayIn(namespace string, cluster *v1.ClusterSpec) bool {
+	return intent.SelectsGateway(c.PodLabels) || slices.ContainsFunc(cluster.GatewaysOf(v1.Ingress), func(g *v1.Gateway) bool {
+		return g.Namespace == namespace && cmp.Or(g.ServiceAccount, g.Name) == c.ServiceAccount
+	})
+}
+
+// skipsRoutes reports whether caller is a gateway to which the service's routes don't apply. A waypoint applies them on its behalf.
+func (p *service) skipsRoutes(caller Caller) bool {
+	c := p.client(caller.Client)
+	return c != nil && !p.Ambient.IsServed() && c.IsGatewayIn(caller.Namespace, p.clusterSpec)
+}

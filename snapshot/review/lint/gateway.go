@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -36,4 +37,34 @@ func admittedNeighborWarnings(st *state.State, service *intent.Object) clusterWa
 			return st.IsAppOnCluster(service.Path.Group(), spec.App, cluster) &&
 				slices.ContainsFunc(plan.WholeGatewayNamespaces(cluster.ClusterSpec()), hasApps)
 		})
+}
+
+// skippedRouteWarnings warns about clients that are gateways, if a route of the service would apply to them as apps.
+func skippedRouteWarnings(st *state.State, service *intent.Object) clusterWarner {
+	routes := slices.Collect(st.RulesOfService(service))
+	if len(routes) == 0 {
+		return nil
+	}
+	return func(cluster *intent.Object) (out []clusterWarning) {
+		if plan.ServedPlane(st, service, cluster).HasZtunnel() { // the waypoint applies the routes
+			return nil
+		}
+		for _, o := range st.ClientsOn(service.Path, cluster) {
+			client := plan.NewClient(st, o)
+			isGateway := func(namespace string) bool { return client.IsGatewayIn(namespace, cluster.ClusterSpec()) }
+			mayApply := func(route *intent.Object) bool { return mayMatchClient(route.RouteSpec(), o.Path.Name()) }
+			if slices.ContainsFunc(client.Namespaces, isGateway) && slices.ContainsFunc(routes, mayApply) {
+				out = append(out, clusterWarning{warning.RouteClientIgnored, "the service's routes don't apply to client " + o.Path.Name() +
+					", because a gateway follows only your own route: repeat them there, or let the service's own clusters expose it"})
+			}
+		}
+		return out
+	}
+}
+
+// mayMatchClient reports whether route is for all clients, or names client.
+func mayMatchClient(route *v1.RouteSpec, client string) bool {
+	return len(route.Match) == 0 || slices.ContainsFunc(route.Match, func(m v1.Match) bool {
+		return len(m.Clients) == 0 || slices.Contains(m.Clients, client)
+	})
 }

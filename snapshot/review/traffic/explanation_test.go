@@ -408,3 +408,54 @@ func TestCallersBehindAtEachRevision(t *testing.T) {
 		}
 	}
 }
+
+// TestExplanationForGateway checks that the service's routes apply to an app, but not to a gateway that is declared like an app.
+func TestExplanationForGateway(t *testing.T) {
+	st := fleettest.ApplyDocuments(t, state.New(), `
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shop}
+spec: {network: shop, gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.1]}, {name: public, role: ingress, addresses: [192.0.2.2]}]}
+---
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: dc}
+spec: {network: dc, gateways: [{name: public, role: ingress, addresses: [192.0.2.3]}]}
+---
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  namespace: shop
+  apps: {catalog: {labels: {app: catalog}}}
+  placements: [{apps: [catalog], clusters: [shop]}, {apps: [ingress, web], clusters: [dc, shop]}]
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: prod}
+spec:
+  port: 80
+  protocol: HTTP
+  clients: [web, {name: ingress, namespaces: [istio-system], serviceAccount: public}]
+  routes: [{name: stable, split: [{weight: 100, version: {labels: {version: v1}}}]}]
+`)
+	const note = "The service's routes don't apply, because a gateway follows only your own route."
+	for client, want := range map[string]string{
+		"web":     "allowed: calls go to version=v1 on shop, according to route shop/prod/catalog/stable",
+		"ingress": "allowed: calls go to shop",
+	} {
+		for _, cluster := range []string{"edge/dc", "edge/shop"} {
+			q := Question{Client: client, Service: "/v2/projects/shop/groups/prod/services/catalog", Cluster: intent.ParseClusterName(cluster)}
+			e, err := Explain(t.Context(), callQueryOf(st, nil), q)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := fmt.Sprint(e.Verdict, ": ", e.Destinations[0].Hops[1].Message); got != want {
+				t.Errorf("%s on %s: got %q, want %q", client, cluster, got, want)
+			}
+			if slices.Contains(e.Notes, note) != (client == "ingress") {
+				t.Errorf("%s on %s has the notes %q", client, cluster, e.Notes)
+			}
+		}
+	}
+}

@@ -158,6 +158,12 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 			"the route on TLS port %d applies only if the server name is %s",
 			port.Port, joinOr(accepted))
 	}
+	if r.SkipsRoutes(who) {
+		d.name.Outcome = passes("the gateway %s calls %s, provided that one of your own routes leads there", &t.app, host)
+		if len(plan.RoutingRules(s.state, s.state.IntentsOfService(service))) > 0 {
+			t.addNote("The service's routes don't apply, because a gateway follows only your own route.")
+		}
+	}
 	if d.hiddenBy != "" {
 		d.name.Message = fmt.Sprintf("sidecarScope hides %s from the proxy of %s, which passes the call on unchanged", host, &t.app)
 	}
