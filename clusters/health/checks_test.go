@@ -381,6 +381,10 @@ func TestFindings(t *testing.T) {
 			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 1), other)}
 		}, withPort(81, 9090)},
 		{"a headless Service", nil, func(f *facts) { f.service.Service.IsHeadless = true }},
+		{
+			"a headless Service without a global name", func(i *intents) { i.service.GlobalName = "svc0.shop.svc.cluster.local" },
+			func(f *facts) { f.service.Service.IsHeadless = true },
+		},
 		{"a Service of the same name at the client", nil, func(f *facts) { f.client.Kubernetes.OtherServices = []string{"shop/other", "other/svc0", "shop/svc0"} }},
 		{"an app that runs where it is not placed", nil, runsUnplaced},
 		{"an open service that runs where it is not placed", isOpen, runsUnplaced},

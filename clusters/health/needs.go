@@ -97,6 +97,8 @@ type workload struct {
 	isEnforced bool // its policies refuse callers that are not clients
 	isStrict   bool // its pods refuse plaintext
 	isAudited  bool // its policies only log the calls that they would refuse
+
+	hasGlobalName bool // sidecars call it by a name other than its Kubernetes name
 }
 
 // call represents all calls from one app to those services of another app that have the same scope.
@@ -398,6 +400,8 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 		isEnforced: spec.Authorization != v1.AuthorizeOpen && spec.Authorization != v1.AuthorizeAudit,
 		isStrict:   spec.HasSidecar() && spec.TLSMode() == v1.TLSMutual && !spec.IsAudited(),
 		isAudited:  spec.IsAudited(),
+
+		hasGlobalName: spec.IsInMesh() && state.ServiceOfHost(st.Host(service)) == "",
 	}
 }
 

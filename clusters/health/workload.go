@@ -189,7 +189,11 @@ func (e *checks) checkService(w *workload, f *intent.WorkloadFacts) {
 		return
 	}
 	e.checkLabels(w, name, f)
-	if s.IsHeadless != w.isHeadless {
+	switch {
+	case s.IsHeadless && !w.isHeadless && w.hasGlobalName:
+		e.add(response.LevelError, checkService, w, "Set `headless: true` in the intent.",
+			"Service %s is headless, but its intent doesn't say so, so calls to its global name hang.", name)
+	case s.IsHeadless != w.isHeadless:
 		e.add(response.LevelWarning, checkService, w, fmt.Sprintf("Set `headless: %t` in the intent.", s.IsHeadless),
 			"Service %s and its intent disagree on whether it is headless, so calls to individual pods may fail.", name)
 	}
