@@ -2,11 +2,14 @@ package intentapi
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -80,6 +83,11 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		if err != nil {
 			return command, err
 		}
+		if r.Route.Method == http.MethodPut && named.Kind() == intent.KindService {
+			if err := checkOmittedLists(r, st, p, objects[0].Place); err != nil {
+				return command, err
+			}
+		}
 
 		resolved, err = change.Resolve(st)
 		command = resolved.Command
@@ -94,6 +102,41 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 	}
 	done.Warnings = append(done.Warnings, resolved.Warnings...)
 	return editResponse(&done, named), nil
+}
+
+// checkOmittedLists refuses a PUT that would remove the clients or routes of a service only because the document at place doesn't mention
+// them. They may have been added at their own URLs, and an orchestrator must be able to repeat the request that created the service.
+func checkOmittedLists(r *request, st *state.State, service intent.Path, place parse.Place) error {
+	ifMatch, _, err := r.ReadConditions()
+	if err != nil {
+		return err
+	}
+	confirmsAll, confirmed, err := parseConfirm(r.Gin.Query("confirm"))
+	if err != nil {
+		return err
+	}
+	hasReadService := len(ifMatch) > 0 && !slices.Contains(ifMatch, "*")
+	if hasReadService || confirmsAll || slices.ContainsFunc(confirmed, service.IsWithin) {
+		return nil
+	}
+
+	var losses []string
+	for kind, list := range entryLists {
+		var names []string
+		for entry := range st.ListStored(kind, service) {
+			names = append(names, entry.Path.Name())
+		}
+		if len(names) > 0 && !place.HasSpecField(list) {
+			losses = append(losses, fmt.Sprintf("the document omits spec.%[1]s, and would remove %[2]s: to remove all %[1]s, send `%[1]s: []`",
+				list, field.Clip(strings.Join(names, ", "))))
+		}
+	}
+	if len(losses) == 0 {
+		return nil
+	}
+	slices.Sort(losses)
+	return problem.Unconfirmed("a PUT replaces all of "+document.Name(service)+
+		": to change only some fields, use PATCH, or confirm the removal with ?confirm=true", losses)
 }
 
 // editResponse returns the response to an edit. Its result is about named, which is the document or one of its entries.

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -211,6 +212,66 @@ func TestRemovingClientKeepsProtocol(t *testing.T) {
 			edit(r)
 			r.expect(stockCalls, "sa/web", "sa/web")
 			diff(t, "the spec", parse(t, `{"port":8080,"targetPort":8080,"protocol":"HTTP","clients":["till"]}`), r.must(200, "GET", url, "").member(t, "spec"))
+		})
+	}
+}
+
+// TestRepeatedPut repeats the request that created a service, after a client and a route were added at their own URLs.
+func TestRepeatedPut(t *testing.T) {
+	const (
+		stock   = retailStockURL
+		clients = "the document omits spec.clients, and would remove till: to remove all clients, send `clients: []`"
+		routes  = "the document omits spec.routes, and would remove slow: to remove all routes, send `routes: []`"
+	)
+	service := func(lists string) string {
+		return `{"spec": {"port": 8080, "targetPort": 8080, "protocol": "HTTP"` + lists + `}}`
+	}
+	for name, c := range map[string]struct {
+		query, body, ifMatch string
+		want                 []string // the reasons for a 409
+	}{
+		"the same request":      {body: service(""), want: []string{clients, routes}},
+		"a dry run":             {query: "?dryRun=true", body: service(""), want: []string{clients, routes}},
+		"a rollout":             {query: withStrategy(firstShop), body: service(""), want: []string{clients, routes}},
+		"any version":           {body: service(""), ifMatch: "*", want: []string{clients, routes}},
+		"only the clients":      {body: service(`, "clients": ["till"]`), want: []string{routes}},
+		"only the routes":       {body: service(`, "routes": []`), want: []string{clients}},
+		"another service named": {query: "?confirm=service/retail/prod/other", body: service(""), want: []string{clients, routes}},
+
+		"empty lists":         {body: service(`, "clients": [], "routes": []`)},
+		"the current version": {body: service(""), ifMatch: "current"},
+		"a confirmation":      {query: "?confirm=true", body: service("")},
+		"the service named":   {query: "?confirm=service/retail/prod/stock", body: service("")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepository(t)
+			r.group("prod", "clients: [monitor]")
+			r.service("stock", "clients: []")
+			r.apply(200)
+			r.must(200, "PUT", stock, service("")) // an inherited client is not in the document
+			r.must(201, "PUT", stock+"/clients/till", `{}`)
+			r.must(201, "PUT", stock+"/routes/slow", `{"timeout": "1s"}`)
+			before := r.must(200, "GET", stock, "")
+
+			var headers []string
+			if c.ifMatch != "" {
+				headers = []string{"If-Match: " + strings.Replace(c.ifMatch, "current", before.header.Get("ETag"), 1)}
+			}
+			if c.want == nil {
+				r.must(200, "PUT", stock+c.query, c.body, headers...)
+				r.must(404, "GET", stock+"/clients/till", "")
+				return
+			}
+			var refusal problem.Problem
+			parseInto(t, r.must(409, "PUT", stock+c.query, c.body, headers...).body, &refusal)
+			var got []string
+			for _, v := range refusal.Errors {
+				got = append(got, v.Message)
+			}
+			diff(t, "the reasons", c.want, got)
+			diff(t, "the detail", "a PUT replaces all of service retail/prod/stock: to change only some fields, use PATCH, or confirm the removal with ?confirm=true",
+				refusal.Detail)
+			diff(t, "the service", before.body, r.must(200, "GET", stock, "").body)
 		})
 	}
 }

@@ -243,7 +243,7 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 	checkGrantCases(t, root, tenant, []grantCase{
 		{"the group's namespace", client, in("shop"), ""},
 		{"another namespace of that project", client, in("till"), "namespaces[0] " + needs("namespace", "till", "namespaces")},
-		{"a host of that project", bankLedger, ledgerSpec + `,"globalName":"api.shop.example"`, "spec.globalName " + needs("host", "api.shop.example", "hostSuffixes")},
+		{"a host of that project", bankLedger, ledgerSpec + `,"globalName":"api.shop.example","clients":[]`, "spec.globalName " + needs("host", "api.shop.example", "hostSuffixes")},
 	})
 	diff(t, "warnings", []any{"project shop: " + objectName(client) + " refers to one of the project's groups without consent, but remains in effect until it is changed or deleted"},
 		root.putSpec(200, "/v2/projects/shop", `"clusters":["*"],"namespaces":["shop"]`).warnings(t))

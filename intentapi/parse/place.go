@@ -34,6 +34,18 @@ func (p Place) DocumentStart() field.Position {
 // IsDefaulted reports whether the document omits the field at pointer, which has received a default.
 func (p Place) IsDefaulted(pointer string) bool { return p.defaults[pointer] != "" }
 
+// HasSpecField reports whether the document's spec has a field with this name, whose value is not null.
+func (p Place) HasSpecField(name string) bool {
+	node := p.node
+	for _, key := range []string{"spec", name} {
+		if _, node = manifest.FindChild(node, key); node == nil {
+			return false
+		}
+		node = cmp.Or(node.Alias, node)
+	}
+	return node.ShortTag() != "!!null"
+}
+
 var pointerUnescapes = strings.NewReplacer("~1", "/", "~0", "~")
 
 // Violation returns a violation for the field at pointer, a JSON pointer into the object's body. The field is
