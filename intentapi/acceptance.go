@@ -86,6 +86,10 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 		if r.State.Get(cluster) == nil {
 			return nil, r.notFound(referenceTo(cluster), response.WithoutDeleted)
 		}
+		if r.State.ClusterStatus(cluster).Installer != nil && !r.State.HasAgent(cluster) {
+			return nil, problem.New(http.StatusConflict, "cluster "+cluster.ShortClusterName()+
+				" has an installer instead of an agent, and the hub can't resume an installer: if the hub's bundle is correct, run `meshwright bundle install --once --accept-new-source` there")
+		}
 		clusters = append(clusters, cluster)
 	}
 	if len(names) > 0 {

@@ -127,3 +127,19 @@ func TestBundlePosition(t *testing.T) {
 	diff(t, "the position", timeline.Position{Timeline: want, Revision: want.Start, Changed: got.Changed}, got)
 	s.must(304, "GET", path+known+second, "")
 }
+
+// TestResumeBesideInstaller checks that an installer's report doesn't keep an admin from resuming the cluster's agent.
+func TestResumeBesideInstaller(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.reportBundle(204, edge1, s.fetchBundle(edge1), "")
+	s.must(409, "POST", "/v2/resume?cluster=acme/edge-2,acme/edge-1", "")
+	diff(t, "the other cluster is resumed", false, s.store.State().HasAgent(intent.ClusterPath("acme", "edge-2")))
+
+	status := &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: time.Now()}, Report: &intent.AgentReport{}}
+	reports := []intent.ClusterStatus{{Cluster: edge1, Agent: status}}
+	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: reports}); err != nil {
+		t.Fatal(err)
+	}
+	s.must(200, "POST", "/v2/resume?cluster=acme/edge-1", "")
+}

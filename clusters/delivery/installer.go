@@ -44,7 +44,20 @@ func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerRe
 			out.State = response.StatePending
 		}
 	}
+	if out.pause() != nil {
+		out.State = response.StateFailed
+	}
 	return out
+}
+
+// pause returns the failure of the whole bundle, which an installer reports while it has paused updates or repairs, or nil.
+func (r *installerReport) pause() *intent.FailedObject {
+	for i, f := range r.Objects {
+		if f.Kind == intent.BundleKind && !f.IsPending {
+			return &r.Objects[i]
+		}
+	}
+	return nil
 }
 
 // isOnlyWaiting reports whether the report lists at least one object, and every listed object is pending.

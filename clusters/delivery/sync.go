@@ -217,6 +217,8 @@ func (c *syncCheck) checkInstaller() {
 		c.add(response.ReasonBehind, strings.Join(kinds, ", ")+": delivered in the cluster's bundle, but the installer has not reported")
 	case i.Error != "":
 		c.add(response.ReasonBehind, "the agent can't apply objects: "+i.Error)
+	case c.isWhole && i.pause() != nil: // the report is then usually about an older bundle
+		c.add(response.ReasonRejected, cmp.Or(i.pause().Message, "the installer could not apply the bundle"))
 	case !i.isCurrent && !c.counts(i.Revision, c.inBundle):
 		c.addDelay("the cluster's installer has not applied the bundle")
 	case c.isWhole && i.isOnlyWaiting() && i.Failed == 1:

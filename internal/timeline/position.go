@@ -17,7 +17,7 @@ type Position struct {
 	Changed  intent.Revision `json:"changed"` // the last revision that changed the configuration
 
 	// Accepted is the time at which an admin allowed the cluster to follow this timeline, with `meshwright cluster
-	// accept`, or zero. At is the time at which the hub offered this position to the cluster, and is never before
+	// resume`, or zero. At is the time at which the hub offered this position to the cluster, and is never before
 	// Accepted. Both times come from a hub's clock, not the cluster's.
 	Accepted time.Time `json:"-"`
 	At       time.Time `json:"at,omitzero"`
