@@ -324,3 +324,13 @@ func TestModulesShareVersions(t *testing.T) {
 		}
 	}
 }
+
+// TestClientIsLight checks that an installer that uses the Go client doesn't link the hub's telemetry and authentication.
+func TestClientIsLight(t *testing.T) {
+	heavy := []string{"github.com/prometheus", "go.opentelemetry.io", "github.com/spiffe", "istio.io"}
+	for _, path := range listPackages(t)["intentapi/client"].Deps {
+		if isWithinAny(path, heavy) {
+			t.Errorf("intentapi/client must not depend on %s", path)
+		}
+	}
+}

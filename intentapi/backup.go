@@ -31,8 +31,7 @@ const backupType = "application/octet-stream"
 
 // getBackup streams a backup of the store at one revision.
 func getBackup(r *request) (*rest.Response, error) {
-	release, err := r.AddWatcher()
-	if err != nil {
+	if err := r.AddWatcher(); err != nil {
 		return nil, err
 	}
 	if r.Gin.Request.Method != http.MethodHead {
@@ -44,7 +43,6 @@ func getBackup(r *request) (*rest.Response, error) {
 	h.Set("Content-Disposition", fmt.Sprintf(`attachment; filename="meshwright-r%s.backup"`, r.State.Revision()))
 	h.Set("Cache-Control", "no-store")
 	return &rest.Response{Status: http.StatusOK, ContentType: backupType, Stream: func(w http.ResponseWriter) error {
-		defer release()
 		if r.Gin.Request.Method == http.MethodHead {
 			return nil
 		}

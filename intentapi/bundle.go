@@ -39,7 +39,7 @@ func (r *request) bundleQuery() (bundle.Query, error) {
 	return q, nil
 }
 
-// getBundle returns a cluster's bundle at the current or an earlier revision.
+// getBundle returns a cluster's current bundle, or a view of its objects.
 func getBundle(r *request) (*rest.Response, error) {
 	p, err := r.existingPath()
 	if err != nil {
@@ -56,9 +56,8 @@ func getBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	revision, isEarlier, err := r.RevisionParameter("revision")
-	if err != nil {
-		return nil, err
+	if _, isEarlier := r.Gin.GetQuery("revision"); isEarlier {
+		return nil, rest.InvalidParameter("revision", "requires project=*, because earlier objects are only for reading, and must not be installed")
 	}
 	known := rest.SplitETags(strings.Join(r.Gin.Request.Header.Values("If-None-Match"), ","))
 	if etag := r.Gin.Query("etag"); etag != "" {
@@ -69,12 +68,6 @@ func getBundle(r *request) (*rest.Response, error) {
 	}
 
 	d := download{request: r, cluster: p, query: q, knownETags: strings.Join(known, ",")}
-	if isEarlier {
-		if hold {
-			return nil, rest.InvalidParameter("watch", "cannot be used with revision, because an earlier bundle never changes")
-		}
-		return d.earlier(revision)
-	}
 	if err := r.requireBuild(r.State.Revision()); err != nil {
 		return nil, err
 	}

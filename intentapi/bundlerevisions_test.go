@@ -39,12 +39,11 @@ func TestBundleRevisions(t *testing.T) {
 		remember()
 	}
 	delete(bundles, "")
+	const earlier = edge1URL + "/bundle?project=*&revision="
 	for revision, want := range bundles {
-		got := s.must(200, "GET", edge1URL+"/bundle?revision="+revision, "")
-		diff(t, "bundle of revision "+revision, want.body, got.body)
-		diff(t, "ETag", want.header.Get("ETag"), got.header.Get("ETag"))
-		diff(t, "revision", revision, got.header.Get("Meshwright-Revision"))
-		s.must(304, "GET", edge1URL+"/bundle?revision="+revision, "", "If-None-Match: "+want.header.Get("ETag"))
+		got := s.must(200, "GET", earlier+revision, "")
+		diff(t, "objects of revision "+revision, want.member(t, "items"), got.member(t, "objects"))
+		s.must(400, "GET", edge1URL+"/bundle?revision="+revision, "")
 	}
 
 	listed := s.must(200, "GET", edge1URL+"/bundle/revisions", "").decoded(t).([]any)
@@ -65,10 +64,10 @@ func TestBundleRevisions(t *testing.T) {
 	diff(t, "only Namespaces", 3, len(s.must(200, "GET", edge1URL+"/bundle/revisions?kinds=Namespace", "").decoded(t).([]any)))
 
 	diff(t, "before the cluster", parse(t, `{"type":"urn:meshwright:problem:compacted","title":"Gone","status":410,"detail":"the bundle of cluster acme/edge-1 is available only from revision 2 onward",
-		"errors":[{"field":"?revision","message":"must be at least 2"}]}`), s.must(410, "GET", edge1URL+"/bundle?revision=1", "").problem(t))
-	s.must(404, "GET", edge1URL+"/bundle?revision=1000", "")
-	s.must(400, "GET", edge1URL+"/bundle?revision=last", "")
-	s.must(400, "GET", edge1URL+"/bundle?revision=3&watch=true", "")
+		"errors":[{"field":"?revision","message":"must be at least 2"}]}`), s.must(410, "GET", earlier+"1", "").problem(t))
+	s.must(404, "GET", earlier+"1000", "")
+	s.must(400, "GET", earlier+"last", "")
+	s.must(400, "GET", earlier+"3&watch=true", "")
 	s.must(400, "GET", edge1URL+"/bundle/revisions?continue=eA", "")
 	s.must(404, "GET", "/v2/clusters/acme~nowhere/bundle/revisions", "")
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/httpgzip"
 	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
@@ -34,6 +34,11 @@ func (d download) current() (*rest.Response, error) {
 	if summary == nil || !d.isKnown(summary) {
 		return withCurrentSnapshot(d.request, d.cluster, d.respond)
 	}
+	return d.unchanged(summary, built)
+}
+
+// unchanged makes the checks for an answer that needs no turn in the queue, and returns a 304.
+func (d download) unchanged(summary *snapshot.Summary, built intent.Revision) (*rest.Response, error) {
 	if err := cmp.Or(d.checkNotCutOff(), d.Authorize(d.Store.State())); err != nil { // a long poll may have outlasted its role
 		return nil, err
 	}
@@ -42,11 +47,9 @@ func (d download) current() (*rest.Response, error) {
 
 // next waits up to HoldTimeout for a bundle that the client doesn't know.
 func (d download) next() (*rest.Response, error) {
-	release, err := d.AddWatcher()
-	if err != nil {
+	if err := d.AddWatcher(); err != nil {
 		return nil, err
 	}
-	defer release()
 	defer d.LimitToCredential()()
 	watch := d.Snapshots.Watch(d.cluster) // also keeps the snapshot up to date, so that the next bundle needs no build from scratch
 	defer watch.Stop()
@@ -64,36 +67,6 @@ func (d download) next() (*rest.Response, error) {
 			return nil, d.Context.Err()
 		}
 	}
-}
-
-// earlier returns the bundle at revision. It omits the private keys that the cluster no longer receives, because the cluster may have
-// changed hands since then.
-func (d download) earlier(revision intent.Revision) (*rest.Response, error) {
-	st, err := d.earlierState(d.cluster, revision)
-	if err != nil {
-		return nil, err
-	}
-	endTurn, err := awaitBundleTurn(d.request, d.cluster)
-	if err != nil {
-		return nil, err
-	}
-	defer endTurn()
-
-	snap := d.Snapshots.Build(st, d.cluster)
-	if snap == nil {
-		return nil, rest.NotFound(d.cluster)
-	}
-	latest := d.Store.State()
-	if err := cmp.Or(d.Authorize(latest), checkComplete(snap)); err != nil {
-		return nil, err
-	}
-	d.query.WithholdOldSecrets(snap, d.Snapshots.Build(latest, d.cluster))
-
-	resp, err := d.respond(snap, revision)
-	if withheld := len(d.query.Withheld); err == nil && withheld > 0 {
-		resp.Warnings = []string{"Secrets omitted from the bundle because the cluster no longer receives them: " + strconv.Itoa(withheld)}
-	}
-	return resp, err
 }
 
 func (d download) isKnown(summary *snapshot.Summary) bool {
@@ -145,9 +118,11 @@ func (d download) respond(snap *snapshot.Snapshot, built intent.Revision) (*rest
 	}
 	if body.Signature != nil {
 		signature := base64.StdEncoding.EncodeToString(body.Signature)
-		delivery := access.DeliveryText(d.cluster.ClusterName(), h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), signature)
 		h.Set("Meshwright-Signature", signature)
-		h.Set("Meshwright-Delivery-Signature", base64.StdEncoding.EncodeToString(ed25519.Sign(d.SigningKey, delivery)))
+		if d.query.IsWhole() { // an installer would prune what a partial bundle omits
+			delivery := response.DeliveryText(d.cluster.ClusterName(), h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), signature)
+			h.Set("Meshwright-Delivery-Signature", base64.StdEncoding.EncodeToString(ed25519.Sign(d.SigningKey, delivery)))
+		}
 	}
 
 	resp.Status = http.StatusOK

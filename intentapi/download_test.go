@@ -180,22 +180,29 @@ func TestCompression(t *testing.T) {
 	}
 }
 
+// lateChanges must affect a request for a cached bundle. want is the status of the response.
+var lateChanges = map[string]struct {
+	change func(root *server, store *faultyStore)
+	want   int
+}{
+	"a revocation": {func(root *server, _ *faultyStore) { root.must(200, "DELETE", servicePath+"/clients/web", "") }, 200},
+	"a lost role":  {func(root *server, _ *faultyStore) { root.must(200, "DELETE", "/v2/role-bindings/installer", "") }, 403},
+	"a quarantine": {func(root *server, _ *faultyStore) { root.must(200, "PUT", edge1URL+"/quarantine", "") }, 409},
+	"a partition":  {func(_ *server, store *faultyStore) { store.cutOff.Store(true) }, 503},
+}
+
 // TestChecksFollowTheQueue changes something while a request for a cached bundle waits for its turn.
 func TestChecksFollowTheQueue(t *testing.T) {
-	for name, test := range map[string]struct {
-		change func(root *server, store *faultyStore)
-		want   int
-	}{
-		"a revocation": {func(root *server, _ *faultyStore) { root.must(200, "DELETE", servicePath+"/clients/web", "") }, 200},
-		"a lost role":  {func(root *server, _ *faultyStore) { root.must(200, "DELETE", "/v2/role-bindings/installer", "") }, 403},
-		"a quarantine": {func(root *server, _ *faultyStore) { root.must(200, "PUT", edge1URL+"/quarantine", "") }, 409},
-		"a partition":  {func(_ *server, store *faultyStore) { store.cutOff.Store(true) }, 503},
-	} {
+	for name, test := range lateChanges {
 		for _, path := range []string{edge1URL + "/bundle", "/v2/bundles/acme/edge-1/manifests/latest"} {
 			store := &faultyStore{}
 			s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
 			api, installer := s.handler.(*intentapi.API), s.withToken(issuer.Token("installer"))
 			before := installer.must(200, "GET", path, "")
+			root := s.withToken(issuer.Token("root"))
+			root.must(201, "PUT", servicePath+"/routes/slow", `{"timeout":"1s"}`)
+			installer.must(200, "GET", path, "") // replaces the repository, which would otherwise need no turn
+			root.must(200, "DELETE", servicePath+"/routes/slow", "")
 
 			release := api.BlockBundleQueue()
 			answer := make(chan reply, 1)
@@ -203,7 +210,7 @@ func TestChecksFollowTheQueue(t *testing.T) {
 			wait.True(t, "the queued request", api.IsBundleQueued)
 			s.must(200, "GET", "/healthz", "")
 			installer.must(304, "GET", edge1URL+"/bundle", "", "If-None-Match: *")
-			test.change(s.withToken(issuer.Token("root")), store)
+			test.change(root, store)
 			s.delivery.WaitForBuild(t.Context(), s.store.State().Revision())
 			release()
 
@@ -241,6 +248,27 @@ func TestStalledDownloadsBlockNobody(t *testing.T) {
 	s.must(200, "GET", edge1URL+"/bundle", "")
 }
 
+// TestStalledLongPollsAreLimited checks that a long poll counts as a watch while its response is being written.
+func TestStalledLongPollsAreLimited(t *testing.T) {
+	const poll = edge1URL + "/bundle?watch=true&etag=old"
+	s, issuer := startWithAccess(t)
+	token := issuer.Token("installer")
+	var handlers sync.WaitGroup
+	resumed := make(chan struct{})
+	for range 16 {
+		var isStalled atomic.Bool
+		w := stalledWriter{httptest.NewRecorder(), func() { isStalled.Store(true); <-resumed }}
+		req := httptest.NewRequestWithContext(t.Context(), "GET", poll, nil)
+		req.Header.Set("Authorization", "Bearer "+token)
+		handlers.Go(func() { s.handler.ServeHTTP(w, req) })
+		wait.True(t, "the stalled download", isStalled.Load)
+	}
+	whileStalled := s.withToken(token).raw("GET", poll, "").status
+	close(resumed)
+	handlers.Wait()
+	diff(t, "the statuses", []int{429, 200}, []int{whileStalled, s.withToken(token).raw("GET", poll, "").status})
+}
+
 // TestClientLearnsOfMissedRevocation grants and revokes access between two polls. The bundle is then the same, but the client must refuse
 // the one in between.
 func TestClientLearnsOfMissedRevocation(t *testing.T) {
@@ -270,18 +298,6 @@ func TestClientLearnsOfMissedRevocation(t *testing.T) {
 	diff(t, "another poll", (*client.Bundle)(nil), poll(want.Version))
 }
 
-func TestEarlierBundleIsQueued(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	api := s.handler.(*intentapi.API)
-	release := api.BlockBundleQueue()
-	answer := make(chan reply, 1)
-	go func() { answer <- s.raw("GET", edge1URL+"/bundle?revision=6", "") }()
-	wait.True(t, "the queued request", api.IsBundleQueued)
-	release()
-	diff(t, "the revision", "6", (<-answer).header.Get("Meshwright-Revision"))
-}
-
 func TestQueueTimeout(t *testing.T) {
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.TenantTimeout = time.Nanosecond })
 	s.waitForSnapshots() // or the time limit expires before the request reaches the queue
@@ -302,13 +318,11 @@ func TestIncompleteBundleIsWithheld(t *testing.T) {
 	newSpec := routes.NewSpec
 	routes.NewSpec = func() proto.Message { panic("a defect") }
 	var during []int
-	for _, path := range []string{
-		edge1URL + "/bundle", edge1URL + "/bundle?revision=" + s.store.State().Revision().String(), "/v2/bundles/acme/edge-1/manifests/latest",
-	} {
+	for _, path := range []string{edge1URL + "/bundle", "/v2/bundles/acme/edge-1/manifests/latest"} {
 		during = append(during, s.raw("GET", path, "").status)
 	}
 	routes.NewSpec = newSpec
-	diff(t, "the statuses", []int{503, 503, 503}, during)
+	diff(t, "the statuses", []int{503, 503}, during)
 	s.must(200, "GET", edge1URL+"/bundle", "")
 }
 

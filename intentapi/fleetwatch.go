@@ -124,11 +124,10 @@ func encodeFleetEvent(e response.FleetEvent) []byte {
 
 // watchFleet streams the state of each cluster, then its changes.
 func watchFleet(r *request) (*rest.Response, error) {
-	release, err := r.AddWatcher()
-	if err != nil {
+	if err := r.AddWatcher(); err != nil {
 		return nil, err
 	}
-	return r.eventStream(release, func(send sendFunc) error {
+	return r.eventStream(func(send sendFunc) error {
 		r.streamFleet(send)
 		return nil
 	}), nil

@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/meshca"
+	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -184,7 +185,7 @@ var errNoAgentHubs = intent.Errorf(intent.Conflict,
 
 // warnOfLocalHub warns if a join script tells the agent to connect to its own pod.
 func warnOfLocalHub(hubs []string) []warning.Warning {
-	if host, _ := access.ParseHost(hubs[0]); !access.IsLocalHost(host) {
+	if host, _ := network.ParseHost(hubs[0]); !network.IsLocalHost(host) {
 		return nil
 	}
 	return []warning.Warning{warning.New(warning.HubNotReachable, "",

@@ -100,7 +100,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		return intent.KeyRef{Path: servicePath, Fingerprint: intent.KeyFingerprint(key)}, r.header.Get("Meshwright-Revision")
 	}
 	earlier, revision := write()
-	current, latest := write()
+	current, _ := write()
 	blobs := map[string]string{}
 	for _, tag := range []string{"latest", "manifests"} {
 		var m oci.Manifest
@@ -126,14 +126,13 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		{installer, "GET", bundle, "", "Accept: application/yaml", ofCluster(current)},
 		{installer, "GET", bundle, "", "Accept: application/gzip", ofCluster(current)},
 		{installer, "GET", bundle + "?watch=true", "", `If-None-Match: "other"`, ofCluster(current)},
-		{installer, "GET", bundle + "?revision=" + latest, "", "", ofCluster(current)},
 		{installer, "POST", bundle, root.must(200, "GET", edge1URL, "").body, "", ofCluster(current)},
 		{installer, "GET", blobs["latest"], "", "", ofCluster(current)},
 		{installer, "GET", blobs["manifests"], "", "", ofCluster(current)},
 		{installer, "GET", strings.Replace(blobs["latest"], "blobs", "manifests", 1), "", "", ofCluster(current)},
 		{root, "GET", "/v2/backup", "", "", ofStore(current, earlier)},
 
-		{installer, "GET", bundle + "?revision=" + revision, "", "", nil},
+		{root, "GET", bundle + "?project=*&revision=" + revision, "", "", nil},
 		{installer, "HEAD", bundle, "", "", nil},
 		{installer, "GET", bundle, "", "If-None-Match: " + etag, nil},
 		{installer, "GET", bundle + "?kinds=-Secret", "", "", nil},
@@ -141,8 +140,12 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		{root, "GET", "/v2/export", "", "", nil},
 	} {
 		id := fmt.Sprint("download-", i, "-")
-		if r := test.caller.raw(test.method, test.path, test.body, "X-Request-Id: "+id, cmp.Or(test.header, "Accept: */*")); r.status >= 400 {
+		r := test.caller.raw(test.method, test.path, test.body, "X-Request-Id: "+id, cmp.Or(test.header, "Accept: */*"))
+		if r.status >= 400 {
 			t.Fatalf("%s %s: %d %s", test.method, test.path, r.status, r.body)
+		}
+		if test.want != nil {
+			diff(t, test.method+" "+test.path+": Cache-Control", "no-store", r.header.Get("Cache-Control"))
 		}
 		var got []event
 		for line := range strings.Lines(s.log.String()) {

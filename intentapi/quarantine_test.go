@@ -47,11 +47,9 @@ func placeBasket(clusters ...string) string {
 func TestQuarantineEndsRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, installer, cluster := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer")), s.withToken(issuer.Token("cluster"))
-	revision := root.currentRevision()
 	doors := func() map[string]int {
 		return map[string]int{
 			"bundle":           installer.do("GET", edge1URL+"/bundle", "").status,
-			"earlier bundle":   installer.do("GET", edge1URL+"/bundle?revision="+revision, "").status,
 			"registry":         installer.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
 			"record":           installer.do("POST", edge1URL+"/bundle?dryRun=true", `{"spec":{"network":"n1"}}`).status,
 			"cluster's status": cluster.do("GET", edge1URL+"/status", "").status,
@@ -62,7 +60,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 		}
 	}
 	open := map[string]int{
-		"bundle": 200, "earlier bundle": 200, "registry": 200, "record": 200, "cluster's status": 200, "cluster's bundle": 403,
+		"bundle": 200, "registry": 200, "record": 200, "cluster's status": 200, "cluster's bundle": 403,
 		"admin's bundle": 200, "admin's registry": 200, "another cluster": 200,
 	}
 	diff(t, "before", open, doors())
@@ -83,7 +81,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	diff(t, "the number of writes", last+1, s.store.State().Revision())
 	diff(t, "the held request", 409, (<-held).status)
 	diff(t, "during the quarantine", map[string]int{
-		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "cluster's status": 403, "cluster's bundle": 403,
+		"bundle": 403, "registry": 403, "record": 403, "cluster's status": 403, "cluster's bundle": 403,
 		"admin's bundle": 409, "admin's registry": 409, "another cluster": 200,
 	}, doors())
 	diff(t, "the state", "Quarantined", syncWordOf(root.must(200, "GET", edge1URL+"/status", "").decoded(t)))
@@ -189,7 +187,7 @@ func TestQuarantineListsKeys(t *testing.T) {
 		"cluster's configuration only from revision " + s.currentRevision() + " onward; also replace the keys of services that ran there earlier"}, warning.Strings(s.quarantine().Warnings))
 }
 
-// TestFormerKeysAreGone requests a key from earlier bundles and from the registry: while the cluster has the
+// TestFormerKeysAreGone requests a key from earlier objects and from the registry: while the cluster has the
 // key, after the key was replaced, and after its service has moved away.
 func TestFormerKeysAreGone(t *testing.T) {
 	s, issuer := startWithAccess(t)
@@ -206,16 +204,16 @@ func TestFormerKeysAreGone(t *testing.T) {
 	} {
 		certificate, key, _ := keyPair(t)
 		root.must(200, "PUT", servicePath+"?confirm=true", exposedDocument(certificate, key))
-		earlier := edge1URL + "/bundle?revision=" + root.currentRevision()
+		earlier := edge1URL + "/bundle?project=*&revision=" + root.currentRevision()
 		manifest, _, _ := pull(t, repo, "manifests")
 		layer := "/v2/bundles/acme/edge-1/blobs/" + manifest.Layers[0].Digest.String()
 		describe := func() string {
-			r := installer.must(200, "GET", earlier, "")
-			return fmt.Sprintf("key %t, warnings %q, layer %d", strings.Contains(r.body, key), r.header.Values("Warning"), installer.raw("GET", layer, "").status)
+			installer.must(403, "GET", earlier, "")
+			return fmt.Sprintf("key %t, layer %d", strings.Contains(root.must(200, "GET", earlier, "").body, key), installer.raw("GET", layer, "").status)
 		}
-		diff(t, "before the change", `key true, warnings [], layer 200`, describe())
+		diff(t, "before the change", "key false, layer 200", describe())
 		change()
-		diff(t, "after the change", `key false, warnings ["299 - \"Secrets omitted from the bundle because the cluster no longer receives them: 1\""], layer 404`, describe())
+		diff(t, "after the change", "key false, layer 404", describe())
 	}
 }
 

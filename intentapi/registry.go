@@ -108,6 +108,12 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err := r.requireBuild(r.State.Revision()); err != nil {
 		return "", nil, err
 	}
+	built := r.Snapshots.Revision()
+	summary := r.deliverableSummary(p)
+	if repo := r.bundles.KeptRepository(summary); repo != nil { // Flux and Helm can only poll, so this must be as cheap as a 304
+		_, err := download{request: r, cluster: p}.unchanged(summary, built)
+		return p, repo, err
+	}
 	repo, err := withCurrentSnapshot(r, p, func(snap *snapshot.Snapshot, _ intent.Revision) (*bundle.Repository, error) {
 		return r.bundles.Repository(snap)
 	})

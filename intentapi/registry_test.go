@@ -15,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -99,10 +100,13 @@ func TestRegistry(t *testing.T) {
 // TestRegistryAfterChange checks that a client can finish pulling a bundle that changes during the pull, and
 // that unrelated changes don't change the digest.
 func TestRegistryAfterChange(t *testing.T) {
-	s := start(t)
+	key, _, _ := accesstest.NewSigningKey(t)
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.SigningKey = key })
 	s.fleet()
 	repo := s.repository("acme/edge-1", auth.EmptyCredential)
 	before, _, _ := pull(t, repo, "latest")
+	version := s.tags(repo)[0]
+	chart := s.must(200, "GET", "/v2/bundles/acme/edge-1/manifests/"+version, "").header.Get("Docker-Content-Digest")
 	s.must(201, "PUT", acmePrefix+"edge-3", emptySpec)
 	same, _, _ := pull(t, repo, "latest")
 	diff(t, "manifest after a change of another cluster", before, same)
@@ -112,6 +116,36 @@ func TestRegistryAfterChange(t *testing.T) {
 		t.Error("the digest did not change with the objects")
 	}
 	s.must(200, "GET", "/v2/bundles/acme/edge-1/blobs/"+before.Layers[0].Digest.String(), "")
+	s.must(200, "GET", "/v2/bundles/acme/edge-1/manifests/"+chart, "")
+	s.must(200, "GET", "/v2/bundles/acme/edge-1/manifests/"+strings.Replace(chart, ":", "-", 1)+".sig", "")
+	s.must(404, "GET", "/v2/bundles/acme/edge-1/manifests/"+version, "")
+}
+
+// TestUnchangedPollNeedsNoTurn polls a cached repository while the queue is blocked, and then after a change.
+func TestUnchangedPollNeedsNoTurn(t *testing.T) {
+	const manifest = "/v2/bundles/acme/edge-1/manifests/manifests"
+	for name, test := range lateChanges {
+		store := &faultyStore{}
+		s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
+		api, root := s.handler.(*intentapi.API), s.withToken(issuer.Token("root"))
+		installer := s.withToken(issuer.Token("installer"))
+		before := installer.must(200, "GET", manifest, "").body
+		wait.True(t, "all summaries", s.snapshots.IsComplete)
+
+		release := api.BlockBundleQueue()
+		diff(t, "the manifest", before, installer.must(200, "GET", manifest, "").body)
+		release()
+
+		test.change(root, store)
+		got := installer.raw("GET", manifest, "")
+		diff(t, name, installer.raw("GET", edge1URL+"/bundle", "", "If-None-Match: \"other\"").status, got.status)
+		if got.body == before {
+			t.Errorf("after %s, the installer still receives the manifest", name)
+		}
+		if test.want == 409 {
+			root.must(409, "GET", manifest, "")
+		}
+	}
 }
 
 // TestRegistryCredentials sends tokens as passwords.

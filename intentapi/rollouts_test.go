@@ -31,6 +31,14 @@ func (s *server) bundles(query string) (out [2]string) {
 	return out
 }
 
+// objects returns the objects of edge-1 and edge-2.
+func (s *server) objects(query string) (out [2]string) {
+	for i, cluster := range []string{edge1, acmePrefix + "edge-2"} {
+		out[i] = s.must(200, "GET", urlOf(cluster)+"/bundle?project=*"+query, "").body
+	}
+	return out
+}
+
 func (s *server) currentRevision() string {
 	return s.must(200, "GET", "/v2/rollouts", "").header.Get("Meshwright-Revision")
 }
@@ -45,6 +53,7 @@ func TestRollout(t *testing.T) {
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary, "Idempotency-Key: k").header.Get("Location")
 	diff(t, "the same write again", rollout, s.must(202, "PUT", canaryPath+serverFirst, canary, "Idempotency-Key: k").header.Get("Location"))
 	first, started := s.bundles(""), s.currentRevision()
+	firstObjects := s.objects("")
 	s.must(200, "GET", canaryPath, "")
 	s.must(409, "POST", rollout+"/resume", "")
 	s.must(412, "POST", rollout+"/promote", "", `If-Match: "1"`)
@@ -57,7 +66,7 @@ func TestRollout(t *testing.T) {
 	s.must(200, "GET", canaryPath, "")
 	s.must(409, "POST", rollout+"/abort", "")
 	diff(t, "bundles at the end", both, s.bundles(""))
-	diff(t, "bundles in the history", first, s.bundles("?revision="+started))
+	diff(t, "objects in the history", firstObjects, s.objects("&revision="+started))
 	for query, want := range map[string]int{"": 2, "&to=" + started: 1, "&cluster=acme/edge-2": 1, "&cluster=acme/edge-2&to=" + started: 0, "&to=2999-01-01T00:00:00Z": 2} {
 		diff(t, "clusters that differ with "+query, want, len(s.must(200, "GET", "/v2/diff?from="+before+query, "").member(t, "clusters").([]any)))
 	}

@@ -135,11 +135,9 @@ const deliveryPause, maxDeliveryPause = 10, 3 * time.Second
 
 // waitForDelivery returns the status of an intent when it is final, or after HoldTimeout.
 func (r *request) waitForDelivery(p intent.Path, wait response.WaitCondition, skipsOffline bool) (*response.IntentStatus, error) {
-	release, err := r.AddWatcher()
-	if err != nil {
+	if err := r.AddWatcher(); err != nil {
 		return nil, err
 	}
-	defer release()
 	defer r.LimitToCredential()()
 	limit := time.NewTimer(r.HoldTimeout)
 	defer limit.Stop()

@@ -41,8 +41,7 @@ func (r *request) watch(encode func([]state.Transaction) eventSeq) (*rest.Respon
 	if err != nil {
 		return nil, err
 	}
-	release, err := r.AddWatcher()
-	if err != nil {
+	if err := r.AddWatcher(); err != nil {
 		return nil, err
 	}
 	err = r.WaitUntil(r.Store.Changed, func() bool {
@@ -50,26 +49,22 @@ func (r *request) watch(encode func([]state.Transaction) eventSeq) (*rest.Respon
 		return r.State.Revision() >= from
 	})
 	if err != nil {
-		release()
 		return nil, err
 	}
 	if _, ok := r.Store.Since(from); !ok {
-		release()
 		return nil, problem.New(http.StatusGone, "the changes after revision "+from.String()+" are no longer retained; list the objects again, and then watch from the Meshwright-Revision of the first list response")
 	}
-	return r.eventStream(release, func(send sendFunc) error { return r.streamEvents(send, from, encode) }), nil
+	return r.eventStream(func(send sendFunc) error { return r.streamEvents(send, from, encode) }), nil
 }
 
 // sendFunc writes and flushes events. It returns false if the client has disconnected.
 type sendFunc func(text []byte) (ok bool)
 
-// eventStream returns a server-sent events response that ends when the caller's credential expires. It calls
-// release when the stream ends.
-func (r *request) eventStream(release func(), stream func(sendFunc) error) *rest.Response {
+// eventStream returns a server-sent events response that ends when the caller's credential expires.
+func (r *request) eventStream(stream func(sendFunc) error) *rest.Response {
 	r.Gin.Header("Cache-Control", "no-store")
 	r.Gin.Header("X-Accel-Buffering", "no") // otherwise nginx holds the events back
 	return &rest.Response{Status: http.StatusOK, ContentType: "text/event-stream", Stream: func(w http.ResponseWriter) error {
-		defer release()
 		defer r.LimitToCredential()()
 		control := http.NewResponseController(w)
 		return stream(func(text []byte) bool {

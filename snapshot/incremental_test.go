@@ -130,7 +130,7 @@ func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, som
 	fresh := newBuiltCache(m)
 	for cluster := range m.State().List(intent.KindCluster, "") {
 		want, got := fresh.Snapshot(cluster.Path), some.Snapshot(cluster.Path)
-		if diff := cmp.Diff(want.Summary(), some.Summary(cluster.Path), cmp.AllowUnexported(Summary{}, viewSummary{}, typeSummary{}), cmpopts.IgnoreFields(Summary{}, "Revision"), cmpopts.IgnoreFields(viewSummary{}, "versions"), cmpopts.EquateEmpty()); diff != "" {
+		if diff := cmp.Diff(want.Summary(), some.Summary(cluster.Path), cmp.AllowUnexported(Summary{}, viewSummary{}, typeSummary{}), cmpopts.IgnoreFields(Summary{}, "Revision"), cmpopts.IgnoreFields(viewSummary{}, "versions", "versionCount"), cmpopts.EquateEmpty()); diff != "" {
 			rt.Fatalf("summary of %s (-built at once +kept current):\n%s", cluster.Path, diff)
 		}
 		if (got != nil) != (watches[cluster.Path] != nil) {

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -33,8 +34,12 @@ type viewSummary struct {
 
 	withheldSecrets string // in a Mirror, the version of the cluster's Secrets if the snapshot omits them
 
-	versions sync.Map // the results of [Summary.Version], by resource.TypeMask
+	versions     sync.Map     // the first maxKeptVersions results of [Summary.Version], by resource.TypeMask
+	versionCount atomic.Int64 // how often a result was not found there
 }
+
+// maxKeptVersions is more than the hub itself needs. A request for a bundle can choose any combination of kinds.
+const maxKeptVersions = 32
 
 type typeSummary struct {
 	id      resource.TypeID
@@ -137,7 +142,9 @@ func (s *Summary) Version(isIncluded func(*resource.Type) bool) string {
 		}
 	}
 	version := hex.EncodeToString(h.Sum(nil)[:16])
-	s.versions.Store(included, version)
+	if s.versionCount.Add(1) <= maxKeptVersions {
+		s.versions.Store(included, version)
+	}
 	return version
 }
 

@@ -3,18 +3,29 @@ package main
 import (
 	"crypto/ed25519"
 	"encoding/base64"
+	"maps"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/intentapi/openapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
 // firstPosition is the position of the bundles that startBundleServer serves.
@@ -23,7 +34,7 @@ const firstPosition = `{"timeline":{"id":"1"},"revision":1,"changed":1}`
 // signatures returns the signatures of a bundle for a cluster, as headers.
 func signatures(private ed25519.PrivateKey, bundle, cluster string) map[string]string {
 	signature := base64.StdEncoding.EncodeToString(ed25519.Sign(private, []byte(bundle)))
-	delivery := ed25519.Sign(private, access.DeliveryText(cluster, firstPosition, "1", signature))
+	delivery := ed25519.Sign(private, response.DeliveryText(cluster, firstPosition, "1", signature))
 	return map[string]string{"Meshwright-Signature": signature, "Meshwright-Delivery-Signature": base64.StdEncoding.EncodeToString(delivery)}
 }
 
@@ -52,13 +63,13 @@ func TestVerifyBundle(t *testing.T) {
 	for _, test := range []struct {
 		name, body string
 		signatures map[string]string
-		err        string // the error expected from both commands
-		installErr string // the error expected only from install
+		err        string
 	}{
-		{"signed", bundle, signed, "", ""},
-		{"changed", `{"kind":"List","items":[{}]}`, signed, "signature does not match the key", ""},
-		{"unsigned", bundle, nil, "--signing-key-file", ""},
-		{"another cluster's", bundle, signatures(private, bundle, "edge/b"), "", "not signed for cluster edge/a at revision 1"},
+		{"signed", bundle, signed, ""},
+		{"changed", `{"kind":"List","items":[{}]}`, signed, "signature does not match the key"},
+		{"unsigned", bundle, nil, "--signing-key-file"},
+		{"partial", bundle, map[string]string{"Meshwright-Signature": signed["Meshwright-Signature"]}, "not signed as a whole bundle"},
+		{"another cluster's", bundle, signatures(private, bundle, "edge/b"), "not signed for cluster edge/a at revision 1"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			server, file := startBundleServer(t, test.body, test.signatures), filepath.Join(t.TempDir(), "bundle.sig")
@@ -71,11 +82,10 @@ func TestVerifyBundle(t *testing.T) {
 				t.Errorf("%+v", got)
 			}
 			got = meshwright("", nil, "bundle", "install", "edge/a", "--once", "--server", server, "--verify-key", key, "--kubeconfig", kubeconfig)
-			rejection := test.err + test.installErr
-			if rejection == "" && got.Code != cli.ExitUnreachable { // install proceeds to the API server, which does not exist
+			if test.err == "" && got.Code != cli.ExitUnreachable { // install proceeds to the API server, which does not exist
 				t.Errorf("install: %+v", got)
 			}
-			if rejection != "" && (got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, rejection)) {
+			if test.err != "" && (got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, test.err)) {
 				t.Errorf("install: %+v", got)
 			}
 		})
@@ -127,4 +137,73 @@ func TestVerifyDirectory(t *testing.T) {
 			t.Errorf("bundle.sig: %v, after %+v", err, got)
 		}
 	}
+}
+
+// TestAlteredBundleRequests lets a proxy alter each part of the request for a bundle in turn. With the hub's key, the command and the
+// Go client must fail, or deliver the cluster's whole bundle.
+func TestAlteredBundleRequests(t *testing.T) {
+	private, keyFile, publicKeyFile := accesstest.NewSigningKey(t)
+	_, _, nextKeyFile := accesstest.NewSigningKey(t)
+	bothKeys := testfile.Temp(t, testfile.Read(t, nextKeyFile)+testfile.Read(t, publicKeyFile))
+	hub := &url.URL{Scheme: "http", Host: mustStart(t, func(c *node.Config) { c.SigningKeyFile = keyFile }).RESTAddr()}
+	mustRun(t, "", nil, "apply", "-f", repository.Path(t, "deploy/example/fleet.yaml"), "--server", hub.String())
+	mustRun(t, "", nil, "delete", "client", "shop/prod/catalog/frontend", "--server", hub.String())
+
+	alterations := map[string]func(*http.Request){
+		"nothing":     func(*http.Request) {},
+		"the cluster": func(r *http.Request) { r.URL.Path = strings.Replace(r.URL.Path, "shop-1", "shop-2", 1) },
+	}
+	for _, format := range bundle.Formats {
+		alterations["Accept: "+format] = func(r *http.Request) { r.Header.Set("Accept", format) }
+	}
+	api, err := openapi.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	queries := []string{"project=*&revision=1"}
+	for _, name := range api.Operation("GET", "/v2/clusters/{cluster}/bundle").Query {
+		for _, value := range []string{"", "1", "true", "*", "shop", "Namespace", "-AuthorizationPolicy", "linearizable"} {
+			queries = append(queries, name+"="+value)
+		}
+	}
+	for _, query := range queries {
+		alterations[query] = func(r *http.Request) { r.URL.RawQuery = query }
+	}
+
+	download := func(server string) (files map[string]string, objects *client.Bundle) {
+		dir := t.TempDir()
+		if meshwright("", nil, "bundle", "shop-1", "--out", dir, "--verify-key", bothKeys, "--server", server).Code == cli.ExitOK {
+			files = map[string]string{}
+			for _, file := range testfile.Glob(t, dir+"/*") {
+				files[filepath.Base(file)] = testfile.Read(t, file)
+			}
+		}
+		c, err := client.New(client.Config{Server: server})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		options := client.BundleOptions{VerifyKeys: []ed25519.PublicKey{private.Public().(ed25519.PublicKey)}}
+		objects, _ = c.Bundle(t.Context(), intent.ClusterPath("edge", "shop-1"), client.BundleVersion{}, options) // nil if it is refused
+		return files, objects
+	}
+	wantFiles, want := download(hub.String())
+	if wantFiles == nil || want == nil || !slices.Contains(queries, "kinds=Namespace") {
+		t.Fatalf("without a proxy, got %v and %v; the queries are %q", wantFiles, want, queries)
+	}
+	for name, alter := range alterations {
+		proxy := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+			r.SetURL(hub)
+			alter(r.Out)
+		}})
+		files, got := download(proxy.URL)
+		proxy.Close()
+		if (files != nil || name == "nothing") && !maps.Equal(files, wantFiles) {
+			t.Errorf("%s: the command has written %v", name, slices.Sorted(maps.Keys(files)))
+		}
+		if got != nil && !reflect.DeepEqual(got.Objects, want.Objects) {
+			t.Errorf("%s: the client has received %v", name, got.Objects)
+		}
+	}
+	mustRun(t, "", nil, "bundle", "shop-1", "--kinds", "Namespace", "--verify-key", publicKeyFile, "--server", hub.String())
 }

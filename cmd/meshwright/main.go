@@ -53,6 +53,11 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer, env cli.Envir
 	if err != nil && !errors.Is(err, cli.ErrDifferent) && !errors.As(err, new(*cli.CallError)) {
 		fmt.Fprintln(stderr, "meshwright:", err.Error())
 	}
+	if unreachable, ok := errors.AsType[*client.UnreachableError](err); ok {
+		for _, hint := range unreachable.Hints {
+			fmt.Fprintln(stderr, hint)
+		}
+	}
 	if client.HasStatus(err, http.StatusUnauthorized) {
 		fmt.Fprintln(stderr, "Sign in with `meshwright auth login`, or specify a valid token or client certificate.")
 	}

@@ -37,8 +37,8 @@ type BundleVersion struct {
 type BundleOptions struct {
 	// Wait holds the request until the bundle differs from the last one, or for about a minute. That minute is added to the timeout.
 	Wait bool
-	// VerifyKey, if it is not nil, refuses a bundle that the hub has not signed with this key, for this cluster and position.
-	VerifyKey ed25519.PublicKey
+	// VerifyKeys, if it is not nil, refuses a bundle that fails [VerifyDelivery]. List two keys while the hub's key is rotated.
+	VerifyKeys []ed25519.PublicKey
 
 	// Record, if it is not nil, first registers or updates the cluster. It is a Cluster document in JSON, and is applied as a merge patch.
 	// Wait is then ignored.
@@ -47,8 +47,13 @@ type BundleOptions struct {
 	Confirm bool
 }
 
-// StaleBundleError means that a bundle may undo a revocation. If a node is behind, a later request succeeds. If the hub has lost writes
-// or is another hub, the error lasts until someone has checked the bundle, and has reset the installer's last version.
+// ErrPaused matches a [StaleBundleError] that no retry ends, because the hub has lost writes or is another hub. It lasts until an admin
+// has repeated the lost writes, or has checked the bundle and reset the installer's last version. Report it as a failure of kind
+// [intent.BundleKind], so that the cluster's status shows it.
+var ErrPaused = errors.New("updates are paused")
+
+// StaleBundleError means that a bundle may undo a revocation. Unless the error matches [ErrPaused], the node is behind or was replaced,
+// and a later request may succeed.
 type StaleBundleError struct {
 	Bundle *Bundle // for inspection
 	reason error
@@ -58,6 +63,11 @@ func (e *StaleBundleError) Error() string {
 	return "the bundle is refused, because " + e.reason.Error()
 }
 func (e *StaleBundleError) Unwrap() error { return e.reason }
+
+// Is lets [errors.Is] find [ErrPaused].
+func (e *StaleBundleError) Is(target error) bool {
+	return target == ErrPaused && errors.As(e.reason, new(timeline.PauseError))
+}
 
 // Bundle returns the current bundle of a cluster, whose path [ClusterPath] returns. last is the version of the bundle that the caller
 // received most recently, or zero on a new cluster. With [BundleOptions.Wait], the result is nil if the bundle has not changed.
@@ -86,12 +96,12 @@ func (c *Client) Bundle(ctx context.Context, cluster intent.Path, last BundleVer
 	if resp.StatusCode == http.StatusNotModified {
 		// Access may have been granted and revoked since last. The caller then needs the new position, and only a whole bundle is signed.
 		if now, _ := timeline.ParsePosition(resp.Header.Get("Meshwright-Position")); now.Changed > last.Position.Revision {
-			return c.Bundle(ctx, cluster, last, BundleOptions{VerifyKey: o.VerifyKey})
+			return c.Bundle(ctx, cluster, last, BundleOptions{VerifyKeys: o.VerifyKeys})
 		}
 		return nil, nil
 	}
 
-	b, err := parseBundle(resp.Header, body, cluster, o.VerifyKey)
+	b, err := parseBundle(resp.Header, body, cluster, o.VerifyKeys)
 	if err != nil {
 		return nil, fmt.Errorf("read the bundle from %s: %w", c.base, err)
 	}
@@ -122,10 +132,10 @@ func (c *Client) poll(ctx context.Context, r Request) (*http.Response, error) {
 	return resp, err
 }
 
-// parseBundle rejects a response that may have come from a proxy instead of the hub. key may be nil.
-func parseBundle(h http.Header, body []byte, cluster intent.Path, key ed25519.PublicKey) (*Bundle, error) {
-	if key != nil {
-		if err := verifyDelivery(key, cluster, h, body); err != nil {
+// parseBundle rejects a response that may have come from a proxy instead of the hub. keys may be nil.
+func parseBundle(h http.Header, body []byte, cluster intent.Path, keys []ed25519.PublicKey) (*Bundle, error) {
+	if keys != nil {
+		if err := VerifyDelivery(keys, cluster, h, body); err != nil {
 			return nil, err
 		}
 	}

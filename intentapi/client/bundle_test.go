@@ -147,13 +147,15 @@ func TestInstallerExample(t *testing.T) {
 
 func TestRefusedBundles(t *testing.T) {
 	private, keyFile, _ := accesstest.NewSigningKey(t)
-	key := private.Public().(ed25519.PublicKey)
+	key := []ed25519.PublicKey{private.Public().(ed25519.PublicKey)}
+	nextPrivate, _, _ := accesstest.NewSigningKey(t)
+	nextKey := []ed25519.PublicKey{nextPrivate.Public().(ed25519.PublicKey)}
 	hub, rebuiltHub := startHub(t, keyFile), startHub(t, keyFile)
 	old, unrelated := record(t, hub, "shop-1"), record(t, rebuiltHub, "shop-1")
 	admit(t, hub, "web")
 	admit(t, rebuiltHub, "web")
 	current := record(t, hub, "shop-1")
-	last, err := hub.Bundle(t.Context(), shop1, client.BundleVersion{}, client.BundleOptions{VerifyKey: key})
+	last, err := hub.Bundle(t.Context(), shop1, client.BundleVersion{}, client.BundleOptions{VerifyKeys: key})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,10 +164,11 @@ func TestRefusedBundles(t *testing.T) {
 	bomb := bytes.Repeat(httpgzip.Compress(make([]byte, 1<<20)), 257)
 	for name, test := range map[string]struct {
 		answer recording
-		key    ed25519.PublicKey
+		keys   []ed25519.PublicKey
 		want   string // "" if the bundle is accepted
 	}{
 		"a proxy's weak ETag":               {current.with("ETag", "W/"+current.header.Get("ETag")), key, ""},
+		"a key that is being rotated":       {current, slices.Concat(nextKey, key), ""},
 		"another hub with the same objects": {record(t, rebuiltHub, "shop-1"), key, ""},
 
 		"an old bundle":                   {old, key, "the hub is behind"},
@@ -175,7 +178,9 @@ func TestRefusedBundles(t *testing.T) {
 		"another cluster":                 {record(t, hub, "shop-2"), key, "was not signed for cluster"},
 		"another body":                    {recording{current.header, old.body}, key, "does not match the key"},
 		"no signature":                    {current.with("Meshwright-Signature", ""), key, "does not sign bundles"},
-		"an empty key":                    {current, ed25519.PublicKey{}, "has 32 bytes, not 0"},
+		"an empty key":                    {current, []ed25519.PublicKey{{}}, "has 32 bytes, not 0"},
+		"an empty list of keys":           {current, []ed25519.PublicKey{}, "does not match the key"},
+		"another key":                     {current, nextKey, "does not match the key"},
 
 		"no ETag":      {current.with("ETag", ""), nil, incomplete},
 		"no position":  {current.with("Meshwright-Position", ""), nil, incomplete},
@@ -185,12 +190,62 @@ func TestRefusedBundles(t *testing.T) {
 		"a login page": {recording{current.header, []byte("<html>log in</html>")}, nil, "invalid character"},
 		"a gzip bomb":  {recording{current.header, bomb}.with("Content-Encoding", "gzip"), nil, "decompresses to more than 256 MiB"},
 	} {
-		got, err := test.answer.replay(t).Bundle(t.Context(), shop1, last.Version, client.BundleOptions{VerifyKey: test.key})
+		got, err := test.answer.replay(t).Bundle(t.Context(), shop1, last.Version, client.BundleOptions{VerifyKeys: test.keys})
 		if (got != nil) != (test.want == "") || !strings.Contains(fmt.Sprint(err), test.want) {
 			t.Errorf("%s: the error is %v, want %q", name, err, test.want)
+		}
+		needsAdmin := test.want == "from a different store" || test.want == "without a corresponding write"
+		if errors.Is(err, client.ErrPaused) != needsAdmin {
+			t.Errorf("%s: the error %v must match ErrPaused: %t", name, err, needsAdmin)
 		}
 		if got != nil && strings.ContainsAny(got.Version.ETag, `/"`) {
 			t.Errorf("%s: the ETag is %s", name, got.Version.ETag)
 		}
 	}
+}
+
+// TestPausedInstaller connects an installer to a hub that was rebuilt without the last revocation.
+func TestPausedInstaller(t *testing.T) {
+	hub, rebuiltHub := startHub(t, ""), startHub(t, "")
+	admit(t, hub, "web")
+	versionFile := filepath.Join(t.TempDir(), "version.json")
+	installed, err := hub.Bundle(t.Context(), shop1, client.BundleVersion{}, client.BundleOptions{})
+	if err := errors.Join(err, storeVersion(versionFile, installed.Version)); err != nil {
+		t.Fatal(err)
+	}
+	resume := func(cluster intent.Path) error {
+		_, err := rebuiltHub.Accept(t.Context(), client.AcceptOptions{Clusters: []intent.Path{cluster}})
+		return err
+	}
+
+	for range 2 {
+		if err := follow(t.Context(), rebuiltHub, "shop-1", versionFile, nil); !errors.Is(err, client.ErrPaused) {
+			t.Fatalf("the installer ended with %v", err)
+		}
+		status, err := rebuiltHub.ClusterStatus(t.Context(), shop1)
+		want := response.Sync(response.ReasonRejected,
+			"the bundle is refused, because the update is from a different store: to install it, delete "+versionFile)
+		if err != nil || status.Sync != want || status.Sync.State != response.StateFailed {
+			t.Errorf("got %+v, %v, want %+v", status.Sync, err, want)
+		}
+		if err := resume(shop1); !client.HasStatus(err, http.StatusConflict) || !strings.Contains(err.Error(), "--accept-new-source") {
+			t.Errorf("resuming the installer gives %v", err)
+		}
+	}
+	if err := resume(fleettest.ShopPath(2)); err != nil { // its agent may connect later
+		t.Errorf("resuming a cluster that has never reported gives %v", err)
+	}
+
+	admit(t, rebuiltHub, "web")
+	ctx, stop := context.WithCancel(t.Context())
+	stopped := make(chan error, 1)
+	go func() {
+		stopped <- follow(ctx, rebuiltHub, "shop-1", versionFile, func([]map[string]any) []intent.FailedObject { return nil })
+	}()
+	wait.True(t, "the end of the pause", func() bool {
+		status, err := rebuiltHub.ClusterStatus(t.Context(), shop1)
+		return err == nil && status.Sync.State == response.StateInSync
+	})
+	stop()
+	<-stopped
 }

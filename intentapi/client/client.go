@@ -16,13 +16,14 @@ import (
 	"net/http/httptrace"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/meshwright/meshwright/api/document"
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
 // Client is a client for one hub.
@@ -38,6 +39,10 @@ type Client struct {
 	longTimeout time.Duration
 }
 
+// pingTime is how long an HTTP/2 connection may be silent before the client pings it, and how long the answer may take. A request's
+// timeout leaves the connection open, so all later requests would otherwise go to a node that has frozen.
+const pingTime = 30 * time.Second
+
 // New creates a client. It does not send a request. Its errors refer to the flags of the meshwright command.
 func New(c Config) (*Client, error) {
 	if c.Timeout < 0 {
@@ -51,6 +56,7 @@ func New(c Config) (*Client, error) {
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.TLSHandshakeTimeout = c.Timeout // otherwise --timeout could not raise the default limit
+	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingTime, PingTimeout: pingTime}
 	if transport.TLSClientConfig, err = c.tlsConfig(base); err != nil {
 		return nil, err
 	}
@@ -281,11 +287,13 @@ func newQuery(parameters map[string]string) url.Values {
 
 // UnreachableError indicates that the hub did not respond.
 type UnreachableError struct {
-	err  error
-	hint string // advice for the command line, on a line of its own
+	err error
+
+	// Hints are advice for users of the meshwright command, one line each. They are not part of the error's text.
+	Hints []string
 }
 
-func (e *UnreachableError) Error() string { return e.err.Error() + e.hint }
+func (e *UnreachableError) Error() string { return e.err.Error() }
 func (e *UnreachableError) Unwrap() error { return e.err }
 
 // unreachable returns the error for a request that received no response, with a hint for common causes.
@@ -300,49 +308,53 @@ func (c *Client) unreachable(ctx context.Context, err error) error {
 	}
 	if own := ownCertificate(c.http.Transport.(*http.Transport).TLSClientConfig); own != nil && time.Now().After(own.NotAfter) {
 		return &UnreachableError{ // the hub closes the connection, which often hides its TLS alert
-			err:  fmt.Errorf("no response from %s: your certificate expired at %s", c.base, own.NotAfter.Format(time.RFC3339)),
-			hint: "\nAn admin renews it with `meshwright admin issue`, or `meshwright admin renew` for the first admin.",
+			err:   fmt.Errorf("no response from %s: your certificate expired at %s", c.base, own.NotAfter.Format(time.RFC3339)),
+			Hints: []string{"An admin renews it with `meshwright admin issue`, or `meshwright admin renew` for the first admin."},
 		}
 	}
-	return &UnreachableError{err: fmt.Errorf("no response from %s: %w", c.base, err), hint: c.hint(err)}
+	e := &UnreachableError{err: fmt.Errorf("no response from %s: %w", c.base, err)}
+	if hint := c.hint(err); hint != "" {
+		e.Hints = []string{hint}
+	}
+	return e
 }
 
 // unanswered is like [Client.unreachable] for a request that has reached the hub.
 func (c *Client) unanswered(ctx context.Context, r Request, cause error) error {
 	err := c.unreachable(ctx, cause)
 	e, isUnreachable := errors.AsType[*UnreachableError](err)
-	if !isUnreachable || e.hint != "" { // TLS 1.3 refuses a client certificate only after the handshake
+	if !isUnreachable || len(e.Hints) > 0 { // TLS 1.3 refuses a client certificate only after the handshake
 		return err
 	}
 
 	if errors.Is(cause, context.DeadlineExceeded) {
 		e.err = fmt.Errorf("the hub at %s was reached, but did not respond within %s", c.base, c.timeoutOf(r))
-		e.hint = "\nTo wait longer, set --timeout."
+		e.Hints = []string{"To wait longer, set --timeout."}
 	}
 	if r.isWrite() {
 		e.err = fmt.Errorf("%w; the write may have been stored", e.err)
-		e.hint = "\n`meshwright history` lists the stored changes." + e.hint
+		e.Hints = slices.Insert(e.Hints, 0, "`meshwright history` lists the stored changes.")
 	}
 	return e
 }
 
-// hint returns the advice for a failed connection, after a line break, or "".
+// hint returns the advice for a failed connection, or "".
 func (c *Client) hint(err error) string {
 	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
 	operation, isNetworkError := errors.AsType[*net.OpError](err)
 	switch {
 	case errors.As(err, new(x509.HostnameError)):
-		return "\nUse one of the names in the hub's certificate. An admin can add a name with `meshwright admin init --change-address`, which takes effect within two minutes."
+		return "Use one of the names in the hub's certificate. An admin can add a name with `meshwright admin init --change-address`, which takes effect within two minutes."
 	case isInvalid && invalid.Reason == x509.Expired:
-		return "\nCheck this machine's clock. If the hub's certificate has expired, an admin can renew it with `meshwright admin renew`."
+		return "Check this machine's clock. If the hub's certificate has expired, an admin can renew it with `meshwright admin renew`."
 	case errors.As(err, new(*tls.CertificateVerificationError)):
-		return "\nSpecify the CA that issued the hub's certificate with --ca-file or MESHWRIGHT_CA_FILE."
+		return "Specify the CA that issued the hub's certificate with --ca-file or MESHWRIGHT_CA_FILE."
 	case isNetworkError && operation.Op == "remote error": // a TLS alert
-		return "\nThe hub may have refused your client certificate. An admin can issue or renew one: see `meshwright help tasks/team`."
-	case errors.Is(err, syscall.ECONNREFUSED) && access.IsLocalHost(c.base.Hostname()):
-		return "\nStart a hub with `meshwright server`, or specify another hub with --server or MESHWRIGHT_SERVER."
+		return "The hub may have refused your client certificate. An admin can issue or renew one: see `meshwright help tasks/team`."
+	case errors.Is(err, syscall.ECONNREFUSED) && network.IsLocalHost(c.base.Hostname()):
+		return "Start a hub with `meshwright server`, or specify another hub with --server or MESHWRIGHT_SERVER."
 	case isNetworkError && operation.Op == "dial":
-		return "\nCheck that the hub is running, and that this address is right. `meshwright context list` shows the addresses that you have stored."
+		return "Check that the hub is running, and that this address is right. `meshwright context list` shows the addresses that you have stored."
 	}
 	return ""
 }

@@ -4,14 +4,18 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strings"
 	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 )
 
 // TestTimeoutIsTheOnlyLimit checks that a TLS handshake over a slow link may take as long as the configured
@@ -76,8 +80,13 @@ func TestDeadlines(t *testing.T) {
 			transport.DialContext = func(context.Context, string, string) (net.Conn, error) { return near, nil }
 
 			start := time.Now() // fake time
-			if err := test.send(t.Context(), c); err == nil || err.Error() != test.want || time.Since(start) != test.after {
-				t.Errorf("%s: got %q after %s, want %q after %s", name, err, time.Since(start), test.want, test.after)
+			unreachable, ok := errors.AsType[*UnreachableError](test.send(t.Context(), c))
+			if !ok {
+				t.Fatalf("%s: got no UnreachableError", name)
+			}
+			got := strings.Join(append([]string{unreachable.Error()}, unreachable.Hints...), "\n")
+			if got != test.want || time.Since(start) != test.after {
+				t.Errorf("%s: got %q after %s, want %q after %s", name, got, time.Since(start), test.want, test.after)
 			}
 		})
 	}
@@ -96,4 +105,56 @@ func TestConnectionHints(t *testing.T) {
 			t.Errorf("got the hint %q, want one with %q", got, want)
 		}
 	}
+}
+
+// TestClientLeavesFrozenNode freezes a node during a long poll. A load balancer sends new connections to another node.
+func TestClientLeavesFrozenNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		wires := memorynetwork.New(1, time.Millisecond)
+		defer wires.Wait()
+		hosts := []string{"installer", "frozen:443", "healthy:443"}
+		balancerTarget := "frozen:443"
+		roots := x509.NewCertPool()
+		for _, name := range hosts[1:] {
+			listener, err := wires.Of(name).Listen(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			node := &httptest.Server{Listener: listener, EnableHTTP2: true, Config: &http.Server{
+				Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(name)) }),
+			}}
+			node.StartTLS()
+			defer node.Close()
+			defer wires.HangUp(name)
+			roots.AddCert(node.Certificate())
+		}
+		c, err := New(Config{Server: "https://example.com"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		transport := c.http.Transport.(*http.Transport)
+		transport.Proxy = nil
+		transport.TLSClientConfig.RootCAs = roots
+		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return wires.Of("installer").Dial(ctx, balancerTarget)
+		}
+		poll := func() (string, error) {
+			body, err := c.Do(t.Context(), Request{Method: http.MethodGet, Path: "/", isLongPoll: true})
+			return string(body), err
+		}
+		if got, err := poll(); got != "frozen:443" {
+			t.Fatalf("the first poll got %q, %v", got, err)
+		}
+
+		wires.Cut(hosts, func(from, to string) bool { return from == "frozen:443" || to == "frozen:443" })
+		balancerTarget = "healthy:443"
+		start := time.Now() // fake time
+		got, err := poll()
+		if err != nil {
+			got, err = poll()
+		}
+		if got != "healthy:443" || time.Since(start) > time.Minute+time.Second {
+			t.Errorf("got %q, %v after %s, want the healthy node's answer after a minute", got, err, time.Since(start))
+		}
+	})
 }

@@ -9,7 +9,8 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/credential"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
 // Config specifies the hub that a client connects to, and the client's credentials. Each field except the
@@ -56,13 +57,13 @@ func (c *Config) readToken(base *url.URL) (string, error) {
 			return "", errors.New("--token and --token-file cannot be used together")
 		}
 		var err error
-		if token, err = access.ReadSecret(c.TokenFile); err != nil {
+		if token, err = credential.ReadSecret(c.TokenFile); err != nil {
 			return "", fmt.Errorf("--token-file: %w", err)
 		}
 	}
 
 	hasToken := token != "" || c.TokenSource != nil
-	if hasToken && base.Scheme != "https" && !access.IsLocalHost(base.Hostname()) {
+	if hasToken && base.Scheme != "https" && !network.IsLocalHost(base.Hostname()) {
 		return "", fmt.Errorf("a token can be sent only over https or to this machine, but --server is %s", c.Server)
 	}
 	return token, nil
@@ -77,7 +78,7 @@ func (c *Config) tlsConfig(base *url.URL) (*tls.Config, error) {
 			}
 		}
 	}
-	config, err := access.LoadClientTLS(c.CAFile, c.CertFile, c.KeyFile)
+	config, err := credential.LoadClientTLS(c.CAFile, c.CertFile, c.KeyFile)
 	if err != nil {
 		return nil, fmt.Errorf("--ca-file, --cert-file and --key-file: %w", err)
 	}

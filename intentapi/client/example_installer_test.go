@@ -45,6 +45,12 @@ func follow(ctx context.Context, hub *client.Client, name, versionFile string, a
 
 	for wait := false; ; wait = true {
 		bundle, err := hub.Bundle(ctx, cluster, last, client.BundleOptions{Wait: wait})
+		if stale, isStale := errors.AsType[*client.StaleBundleError](err); isStale && errors.Is(err, client.ErrPaused) {
+			// Only an admin can end this, so show it in the cluster's status.
+			installed := client.BundleVersion{ETag: last.ETag, Position: stale.Bundle.Version.Position}
+			pause := intent.FailedObject{Kind: intent.BundleKind, Name: "*", Message: err.Error() + ": to install it, delete " + versionFile}
+			return errors.Join(err, hub.ReportBundle(ctx, cluster, installed, []intent.FailedObject{pause}))
+		}
 		if err != nil {
 			return err
 		}

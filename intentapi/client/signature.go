@@ -6,9 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/api/response"
 )
 
 // The errors of [VerifySignature].
@@ -26,31 +27,45 @@ func Signature(h http.Header) []byte {
 	return signature
 }
 
-// VerifySignature checks that the hub has signed body, for any cluster and at any time. [Client.Bundle] also checks those two.
-func VerifySignature(key ed25519.PublicKey, body, signature []byte) error {
+// VerifySignature checks that the hub has signed body with one of keys, for any cluster and at any time. body may be a part of a bundle.
+// Before you install a bundle, use [VerifyDelivery] instead.
+func VerifySignature(keys []ed25519.PublicKey, body, signature []byte) error {
+	for _, key := range keys {
+		if len(key) != ed25519.PublicKeySize {
+			return fmt.Errorf("an Ed25519 public key has %d bytes, not %d; decode a PEM file with x509.ParsePKIXPublicKey",
+				ed25519.PublicKeySize, len(key))
+		}
+	}
 	switch {
-	case len(key) != ed25519.PublicKeySize:
-		return fmt.Errorf("an Ed25519 public key has %d bytes, not %d; decode a PEM file with x509.ParsePKIXPublicKey",
-			ed25519.PublicKeySize, len(key))
 	case signature == nil:
 		return ErrUnsigned
-	case !ed25519.Verify(key, body, signature):
+	case !isSigned(keys, body, signature):
 		return ErrWrongSignature
 	}
 	return nil
 }
 
-// verifyDelivery checks that body was signed for cluster, and for the position and revision in h.
-func verifyDelivery(key ed25519.PublicKey, cluster intent.Path, h http.Header, body []byte) error {
-	if err := VerifySignature(key, body, Signature(h)); err != nil {
+// VerifyDelivery checks that the hub has signed body with one of keys, as the whole bundle of cluster at the position and revision in the
+// response's headers h. [Client.Bundle] also checks that this position is not an earlier one.
+func VerifyDelivery(keys []ed25519.PublicKey, cluster intent.Path, h http.Header, body []byte) error {
+	if err := VerifySignature(keys, body, Signature(h)); err != nil {
 		return err
 	}
+	encoded := h.Get("Meshwright-Delivery-Signature")
+	if encoded == "" {
+		return errors.New("the response is not signed as a whole bundle; check whether a proxy adds the query parameter kinds, or removes headers")
+	}
+
 	revision := h.Get("Meshwright-Revision")
-	text := access.DeliveryText(cluster.ClusterName(), h.Get("Meshwright-Position"), revision, h.Get("Meshwright-Signature"))
-	signature, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature"))
-	if err != nil || !ed25519.Verify(key, text, signature) {
+	text := response.DeliveryText(cluster.ClusterName(), h.Get("Meshwright-Position"), revision, h.Get("Meshwright-Signature"))
+	signature, err := base64.StdEncoding.DecodeString(encoded)
+	if err != nil || !isSigned(keys, text, signature) {
 		return fmt.Errorf("the bundle was not signed for cluster %s at revision %s; it belongs to another cluster or an earlier revision",
 			cluster.ClusterName(), revision)
 	}
 	return nil
+}
+
+func isSigned(keys []ed25519.PublicKey, text, signature []byte) bool {
+	return slices.ContainsFunc(keys, func(key ed25519.PublicKey) bool { return ed25519.Verify(key, text, signature) })
 }

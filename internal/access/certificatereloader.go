@@ -12,6 +12,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/internal/credential"
 	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/meshca"
 )
@@ -112,7 +113,7 @@ func (r *CertificateReloader) reload() {
 // readFiles replaces the current configuration if the files have changed since they
 // were last read.
 func (r *CertificateReloader) readFiles() (changed bool, err error) {
-	content, err := readPEMFiles(r.CertFile, r.KeyFile, r.ClientCAFile)
+	content, err := credential.ReadPEMFiles(r.CertFile, r.KeyFile, r.ClientCAFile)
 	if err != nil {
 		changed = r.lastRead != nil
 		r.lastRead = nil
@@ -122,14 +123,14 @@ func (r *CertificateReloader) readFiles() (changed bool, err error) {
 		return false, nil
 	}
 	r.lastRead = content
-	c, err := ParseClientTLS(nil, content[0], content[1])
+	c, err := credential.ParseClientTLS(nil, content[0], content[1])
 	if err != nil {
 		return true, err
 	}
 	c.NextProtos = []string{"h2", "http/1.1"}
 	if r.ClientCAFile != "" {
 		c.ClientAuth = r.ClientAuth
-		if c.ClientCAs, err = parseCAFile(r.ClientCAFile, content[2]); err != nil {
+		if c.ClientCAs, err = credential.ParseCAFile(r.ClientCAFile, content[2]); err != nil {
 			return true, err
 		}
 	}

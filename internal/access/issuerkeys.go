@@ -18,6 +18,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/jwt"
 
+	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/internal/tracing"
 )
 
@@ -200,7 +201,7 @@ func CheckURL(s string) error {
 	if !isHTTP || u.Host == "" {
 		return fmt.Errorf("%q is not a URL such as https://login.example", s)
 	}
-	if u.Scheme == "https" || IsLocalHost(u.Hostname()) {
+	if u.Scheme == "https" || network.IsLocalHost(u.Hostname()) {
 		return nil
 	}
 	return fmt.Errorf("%s must use https: http is allowed only for localhost", s)

@@ -20,20 +20,19 @@ func ParseSigningKey(text []byte) (ed25519.PrivateKey, error) {
 	return nil, errors.New("not a PEM-encoded Ed25519 private key: create one with openssl genpkey -algorithm ed25519")
 }
 
-// ParsePublicKey parses a PEM-encoded Ed25519 public key, as written by openssl pkey -pubout.
-func ParsePublicKey(text []byte) (ed25519.PublicKey, error) {
-	if block, _ := pem.Decode(text); block != nil {
-		if key, err := x509.ParsePKIXPublicKey(block.Bytes); err == nil {
-			if key, ok := key.(ed25519.PublicKey); ok {
-				return key, nil
-			}
+// ParsePublicKeys parses one or more PEM-encoded Ed25519 public keys, as written by openssl pkey -pubout.
+func ParsePublicKeys(text []byte) (keys []ed25519.PublicKey, _ error) {
+	errInvalid := errors.New("not a PEM-encoded Ed25519 public key: extract it from the private key with openssl pkey -pubout")
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		parsed, _ := x509.ParsePKIXPublicKey(block.Bytes) // nil after an error
+		key, isEd25519 := parsed.(ed25519.PublicKey)
+		if !isEd25519 {
+			return nil, fmt.Errorf("block %d: %w", len(keys)+1, errInvalid)
 		}
+		keys = append(keys, key)
 	}
-	return nil, errors.New("not a PEM-encoded Ed25519 public key: extract it from the private key with openssl pkey -pubout")
-}
-
-// DeliveryText returns the text that the hub signs along with a bundle, so that an attacker can't substitute an
-// older bundle or another cluster's bundle. The arguments are the values of the response headers.
-func DeliveryText(cluster, position, revision, signature string) []byte {
-	return fmt.Appendf(nil, "cluster %s\nposition %s\nrevision %s\nsignature %s\n", cluster, position, revision, signature)
+	if len(keys) == 0 {
+		return nil, errInvalid
+	}
+	return keys, nil
 }

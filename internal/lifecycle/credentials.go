@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/credential"
 	"github.com/meshwright/meshwright/internal/tracing"
 )
 
@@ -24,7 +24,7 @@ type Credentials struct {
 
 // TLSConfig returns the configuration for a connection.
 func (c Credentials) TLSConfig() (*tls.Config, error) {
-	config, err := access.LoadClientTLS(c.CAFile, c.CertFile, c.KeyFile)
+	config, err := credential.LoadClientTLS(c.CAFile, c.CertFile, c.KeyFile)
 	if err != nil {
 		return nil, fmt.Errorf("read the TLS files for the orchestrator: %w", err)
 	}
@@ -36,7 +36,7 @@ func (c Credentials) authorization() (string, error) {
 	if c.TokenFile == "" {
 		return "", nil
 	}
-	token, err := access.ReadSecret(c.TokenFile)
+	token, err := credential.ReadSecret(c.TokenFile)
 	if err != nil {
 		return "", fmt.Errorf("read the token for the orchestrator: %w", err)
 	}

@@ -1,5 +1,5 @@
-// Package network lets tests replace TCP with an in-memory network, so that servers can run under the fake
-// clock of testing/synctest.
+// Package network parses addresses, and lets tests replace TCP with an in-memory network, so that servers can run
+// under the fake clock of testing/synctest.
 package network
 
 import (

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/credential"
 	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/server/agent/istiod"
 )
@@ -167,7 +168,7 @@ func (c Config) CheckFiles() error {
 		}
 	}
 	if file := c.Istiods.TokenFile; file != "" {
-		if _, err := access.ReadSecret(file); err != nil {
+		if _, err := credential.ReadSecret(file); err != nil {
 			return fmt.Errorf("--istiod-token-file: %w", err)
 		}
 	}
@@ -191,7 +192,7 @@ func (c Config) readToken() (string, error) {
 	if c.TokenFile == "" {
 		return c.Token, nil
 	}
-	token, err := access.ReadSecret(c.TokenFile)
+	token, err := credential.ReadSecret(c.TokenFile)
 	if err != nil {
 		return "", fmt.Errorf("--join-token-file: %w", err)
 	}
@@ -199,7 +200,7 @@ func (c Config) readToken() (string, error) {
 }
 
 func checkAddr(setting, addr string) error {
-	if _, err := access.ParseHost(addr); err != nil {
+	if _, err := network.ParseHost(addr); err != nil {
 		return fmt.Errorf("%s: %q must be host:port", setting, addr)
 	}
 	return nil
@@ -210,7 +211,7 @@ func (c Config) checkListener(setting, addr string, risk access.Risk) error {
 	if err := checkAddr(setting, addr); err != nil {
 		return err
 	}
-	if host, _, _ := net.SplitHostPort(addr); slices.Contains(c.Insecure, risk.Name) || access.IsLocalHost(host) {
+	if host, _, _ := net.SplitHostPort(addr); slices.Contains(c.Insecure, risk.Name) || network.IsLocalHost(host) {
 		return nil
 	}
 	return fmt.Errorf("%s: other machines could reach %s without authentication: restrict access to the clients that need it, and %s",

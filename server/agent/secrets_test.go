@@ -24,6 +24,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/credential"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -96,7 +97,7 @@ func TestWhoGetsSecrets(t *testing.T) {
 	c.XDSCert, c.XDSKey = f.servers.ServerFiles()
 	own := f.startInSync(c, h)
 	dial := func(addr string, certificate tls.Certificate) discovery.AggregatedDiscoveryServiceClient {
-		roots, err := access.ReadCAFile(f.servers.CAFile)
+		roots, err := credential.ReadCAFile(f.servers.CAFile)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,7 +5,6 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"fmt"
-	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/httpgzip"
@@ -127,7 +126,7 @@ func (c *Cache) encodeObjects(snap *snapshot.Snapshot, q Query, format string) (
 	summary := snap.Summary()
 	objects := make([]file, 0, snap.Len())
 	for o := range snap.Objects() {
-		if !q.Includes(summary, o.Type) || slices.Contains(q.Withheld, o) {
+		if !q.Includes(summary, o.Type) {
 			continue
 		}
 		key := objectKey{o.Hash, format}
@@ -144,15 +143,24 @@ func (c *Cache) encodeObjects(snap *snapshot.Snapshot, q Query, format string) (
 	return objects, nil
 }
 
+// KeptRepository returns the repository with the objects that summary describes, or nil if it must be built. summary may be nil.
+func (c *Cache) KeptRepository(summary *snapshot.Summary) *Repository {
+	if summary == nil {
+		return nil
+	}
+	if repo, isKept := c.repositories.get(summary.Cluster); isKept && repo.version == new(Query).Version(summary) {
+		return repo
+	}
+	return nil
+}
+
 // Repository returns the registry's content for the cluster of snap.
 func (c *Cache) Repository(snap *snapshot.Snapshot) (*Repository, error) {
-	var all Query
-	version := all.Version(snap.Summary())
-	old, isKept := c.repositories.get(snap.Cluster)
-	if isKept && old.version == version {
-		return old, nil
+	if repo := c.KeptRepository(snap.Summary()); repo != nil {
+		return repo, nil
 	}
 
+	var all Query
 	keys, err := all.PrivateKeys(snap)
 	if err != nil {
 		return nil, err
@@ -166,8 +174,9 @@ func (c *Cache) Repository(snap *snapshot.Snapshot) (*Repository, error) {
 		return nil, fmt.Errorf("pack the bundle of cluster %s: %w", snap.Cluster.ShortClusterName(), err)
 	}
 
-	repo.version = version
+	repo.version = all.Version(snap.Summary())
 	repo.secretsVersion = snap.Resources(resource.Secret).Version()
+	old, isKept := c.repositories.get(snap.Cluster)
 	if isKept && old.secretsVersion == repo.secretsVersion { // otherwise old may contain a key that the cluster should no longer receive
 		repo.keep(old)
 	}

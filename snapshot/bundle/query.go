@@ -3,8 +3,6 @@
 package bundle
 
 import (
-	"crypto/sha256"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -17,41 +15,17 @@ import (
 type Query struct {
 	Format string
 	Kinds  []string // kinds to include; a leading minus sign excludes the kind
-
-	Withheld []*resource.Resource // objects that the bundle omits
 }
 
 func (q *Query) isChart() bool { return q.Format != jsonMediaType && q.Format != yamlMediaType }
 
 // ETag returns the entity tag of a bundle in the requested format.
 func (q *Query) ETag(summary *snapshot.Summary) string {
-	version := q.Version(summary)
-	if len(q.Withheld) > 0 {
-		sum := sha256.New()
-		for _, o := range q.Withheld {
-			sum.Write(o.Hash[:])
-		}
-		version += fmt.Sprintf("-%.8x", sum.Sum(nil))
-	}
-	return version + etagSuffixes[q.Format]
+	return q.Version(summary) + etagSuffixes[q.Format]
 }
 
-// WithholdOldSecrets adds to q.Withheld each requested Secret in earlier that is missing from current or has
-// different content there. current may be nil.
-func (q *Query) WithholdOldSecrets(earlier, current *snapshot.Snapshot) {
-	for o := range earlier.Objects() {
-		if o.Type.ID != resource.Secret || !q.Includes(earlier.Summary(), o.Type) {
-			continue
-		}
-		var now *resource.Resource
-		if current != nil {
-			now = current.Resources(resource.Secret).Get(o.FullName())
-		}
-		if now == nil || now.Version != o.Version {
-			q.Withheld = append(q.Withheld, o)
-		}
-	}
-}
+// IsWhole reports whether the query selects no kinds, and therefore requests all of the bundle's objects.
+func (q *Query) IsWhole() bool { return len(q.Kinds) == 0 }
 
 // Includes reports whether the query requests the cluster's objects of type t.
 func (q *Query) Includes(cluster *snapshot.Summary, t *resource.Type) bool {
@@ -97,7 +71,5 @@ func (q *Query) PrivateKeys(snap *snapshot.Snapshot) ([]intent.KeyRef, error) {
 	if !q.Includes(snap.Summary(), resource.Types[resource.Secret]) {
 		return nil, nil
 	}
-	secrets := slices.Collect(snap.Resources(resource.Secret).All())
-	return resource.PrivateKeys(slices.DeleteFunc(secrets,
-		func(o *resource.Resource) bool { return slices.Contains(q.Withheld, o) }), snap.Origins)
+	return resource.PrivateKeys(slices.Collect(snap.Resources(resource.Secret).All()), snap.Origins)
 }

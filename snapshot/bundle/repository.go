@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/opencontainers/go-digest"
 	"github.com/opencontainers/image-spec/specs-go"
@@ -35,6 +36,7 @@ const (
 	signedTextMediaType   = "application/vnd.dev.cosign.simplesigning.v1+json"
 	signedTextType        = "cosign container image signature"
 	signatureAnnotation   = "dev.cosignproject.cosign/signature"
+	signatureTagSuffix    = ".sig"
 )
 
 // Repository is the registry's content for one cluster. It is immutable.
@@ -90,10 +92,13 @@ func (repo *Repository) Signature(manifest digest.Digest) (signature oci.Descrip
 }
 
 // keep retains previous, the version of the repository from before the bundle changed, so that pulls in
-// progress can finish.
+// progress can finish. They use digests and the tags of signatures. Its chart's version must not be pulled again,
+// because it may admit a revoked client.
 func (repo *Repository) keep(previous *Repository) {
 	kept := *previous
 	kept.previous = nil
+	kept.tags = maps.Clone(previous.tags)
+	maps.DeleteFunc(kept.tags, func(tag string, _ digest.Digest) bool { return !strings.HasSuffix(tag, signatureTagSuffix) })
 	repo.previous = &kept
 }
 
@@ -191,7 +196,7 @@ func (repo *Repository) sign(artifact oci.Descriptor, name string, key ed25519.P
 		Config:       repo.addBlob(oci.MediaTypeEmptyJSON, []byte("{}")),
 		Layers:       []oci.Descriptor{signed},
 		Subject:      &artifact,
-	}, fmt.Sprintf("%s-%s.sig", artifact.Digest.Algorithm(), artifact.Digest.Encoded()))
+	}, fmt.Sprintf("%s-%s%s", artifact.Digest.Algorithm(), artifact.Digest.Encoded(), signatureTagSuffix))
 	signature.ArtifactType = signatureArtifactType
 	repo.signatures[artifact.Digest] = signature
 	return err

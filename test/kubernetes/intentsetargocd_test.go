@@ -29,7 +29,7 @@ func TestArgoCD(t *testing.T) {
 	r.expect(t, "shop", prodSet, readyEverywhere)
 
 	r.keepEmergency(t)
-	bundle, before := r.shell.Exec(t, "meshwright bundle shop-1"), r.revision(t)
+	bundle, before := r.shell.Exec(t, "meshwright bundle shop-1 --project '*'"), r.revision(t)
 	r.moveFile(t)
 	r.renameSet(t)
 	for _, entry := range r.history(t, before) {

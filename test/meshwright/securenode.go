@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/credential"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -50,7 +50,7 @@ func (node *Node) roundTrip(req *http.Request) (*http.Response, error) {
 	if node.adminDir == "" {
 		return client.Do(req)
 	}
-	roots, err := access.ReadCAFile(node.adminDir + "/ca.crt")
+	roots, err := credential.ReadCAFile(node.adminDir + "/ca.crt")
 	if err != nil {
 		return nil, err
 	}

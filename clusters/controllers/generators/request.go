@@ -25,7 +25,7 @@ import (
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/credential"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -68,7 +68,7 @@ func (u *Updater) credentials(spec *v1.GeneratorSpec) credentials.TransportCrede
 		return credentials.NewTLS(nil)
 	}
 	// if parsing fails, so does the handshake
-	config, _ := access.ParseClientTLS(decodePEM(t.CACertificate), decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey))
+	config, _ := credential.ParseClientTLS(decodePEM(t.CACertificate), decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey))
 	config.ServerName = t.ServerName
 	return credentials.NewTLS(config)
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/contexts"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
 // Connection holds the flags that configure a command's connection to the hub.
@@ -153,7 +153,7 @@ func (c *Connection) announceWrite(server, contextName string) {
 	case err != nil: // a client can't be created for an invalid URL
 	case contextName != "":
 		fmt.Fprintf(c.stderr, "Writing to %s (context %s)\n", u.Redacted(), contextName)
-	case !access.IsLocalHost(u.Hostname()):
+	case !network.IsLocalHost(u.Hostname()):
 		fmt.Fprintf(c.stderr, "Writing to %s\n", u.Redacted())
 	}
 }

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -26,19 +25,22 @@ The field delivery in the cluster record determines which objects these are. Wit
 only the kinds that xDS can't deliver. Otherwise it contains all of the cluster's objects. Prune what you apply,
 because an applied copy of a policy stays in effect after the hub has deleted the policy.
 
-The output is YAML for ` + "`kubectl apply -f -`" + `, a JSON List, or a table of names. A cluster that is behind still runs
-an older bundle. To print that bundle, pass the acknowledged revision from the cluster's status to --revision.
+The output is YAML for ` + "`kubectl apply -f -`" + `, a JSON List, or a table of names.
 
 With --project, only the objects generated from that project's intents are printed, without Secrets. The project's
 viewers and editors are allowed to do this. This output is only for reading: it is unsigned, and kubectl can't apply it.
 It includes the objects that are delivered only over xDS. To read the objects of all projects, use --project '*'.
+
+With --revision, the objects of all projects are printed as they were at that revision, such as the acknowledged
+revision of a cluster that is behind. This output is not for installing either. You must be a viewer of all projects.
 
 With --out, the objects are written to a directory, for example in a Git repository. The directory contains one file
 per object and a kustomization.yaml that lists them. Later runs rewrite only the files that changed, and delete the
 files of removed objects. Unrelated files are left alone.
 
 If the hub runs with --signing-key-file, it signs the bundle. Use --verify-key to reject a bundle without a valid
-signature. --out saves the signature in the directory, where ` + "`meshwright bundle verify`" + ` can check it.
+signature. Without --kinds, it also rejects a part of the bundle, and another cluster's bundle.
+--out saves the signature in the directory, where ` + "`meshwright bundle verify`" + ` can check it.
 --signature saves the signature to a file that you can check with openssl.`
 
 func newBundle(conn *cli.Connection) *cobra.Command {
@@ -71,12 +73,15 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			}
 			if cmd.Flags().Changed("revision") {
 				r.Query.Set("revision", strconv.FormatUint(revision, 10))
+				r.Query.Set("project", v1.AllProjects)
 			}
 			if cmd.Flags().Changed("project") {
-				if out != "" || verifyKey != "" || signature != "" {
-					return cli.Usagef("--out, --verify-key and --signature cannot be used with --project, which prints only part of a bundle")
-				}
 				r.Query.Set("project", project)
+			}
+			if r.Query.Has("project") {
+				if out != "" || verifyKey != "" || signature != "" {
+					return cli.Usagef("--out, --verify-key and --signature cannot be used with --project or --revision, whose output is not for installing")
+				}
 				return printProjectObjects(cmd, c, r, f)
 			}
 			if f == cli.FormatYAML {
@@ -85,7 +90,16 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			if out != "" && signature != "" {
 				return cli.Usagef("--signature cannot be used with --out, which saves the signature in the directory")
 			}
-			body, signed, err := readSigned(cmd.Context(), c, r, verifyKey, cmd.ErrOrStderr())
+			body, header, err := readBundle(cmd, c, r)
+			if err != nil {
+				return err
+			}
+			signed := client.Signature(header)
+			if verifyKey != "" && kinds == "" {
+				err = verifyDelivery(verifyKey, path, header, body)
+			} else if verifyKey != "" {
+				err = verifyBundle(verifyKey, body, signed)
+			}
 			if err != nil {
 				return err
 			}
@@ -100,7 +114,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 					return err
 				}
 			}
-			if err := printBundle(cmd.OutOrStdout(), f, body); err != nil || r.Query.Has("revision") {
+			if err := printBundle(cmd.OutOrStdout(), f, body); err != nil {
 				return err
 			}
 			spec, err := c.ClusterSpec(cmd.Context(), path) // the caller may lack the role
@@ -116,38 +130,25 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 	cmd.Flags().StringVar(&kinds, "kinds", "",
 		"Print only objects of these `kinds`, such as ServiceEntry. Prefix a kind with a minus sign to exclude it, as in -Namespace.")
 	cmd.Flags().Uint64Var(&revision, "revision", 0,
-		"Print the bundle as it was at this store `revision`. Secrets that the cluster no longer receives are omitted.")
+		"Print the objects as they were at this store `revision`, without Secrets. The output is not for installing.")
 	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")
 	cmd.Flags().StringVar(&verifyKey, "verify-key", "",
-		"PEM `file` with the hub's public signing key. A bundle without a valid signature is rejected.")
+		"PEM `file` with the hub's public signing keys. A bundle without a valid signature is rejected.")
 	cmd.Flags().StringVar(&signature, "signature", "", "Write the bundle's 64-byte signature to this `file`.")
 	cmd.AddCommand(newInstall(conn), newBundleRevisions(conn), newBundleVerify())
 	return cli.TakeCluster(conn, cmd)
 }
 
-// readSigned fetches a bundle and its signature, which is nil if the bundle is unsigned. If keyFile is set, it
-// verifies the signature. It prints the hub's warnings to stderr.
-func readSigned(
-	ctx context.Context,
-	c *client.Client,
-	r client.Request,
-	keyFile string,
-	stderr io.Writer,
-) (body, signature []byte, err error) {
-	resp, err := c.Send(ctx, r)
+// readBundle sends r, and prints the hub's warnings.
+func readBundle(cmd *cobra.Command, c *client.Client, r client.Request) ([]byte, http.Header, error) {
+	resp, err := c.Send(cmd.Context(), r)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer resp.Body.Close()
-	if body, err = io.ReadAll(resp.Body); err != nil {
-		return nil, nil, err
-	}
-	cli.Warn(stderr, client.Warnings(resp.Header)...)
-	signature = client.Signature(resp.Header)
-	if keyFile != "" {
-		err = verifyBundle(keyFile, body, signature)
-	}
-	return body, signature, err
+	cli.Warn(cmd.ErrOrStderr(), client.Warnings(resp.Header)...)
+	body, err := io.ReadAll(resp.Body)
+	return body, resp.Header, err
 }
 
 // printBundle prints the response body, which is YAML if f is FormatYAML, and a JSON v1 List otherwise.
@@ -170,7 +171,7 @@ func printBundle(w io.Writer, f cli.Format, body []byte) error {
 
 // printProjectObjects requests and prints the objects of one project.
 func printProjectObjects(cmd *cobra.Command, c *client.Client, r client.Request, f cli.Format) error {
-	body, _, err := readSigned(cmd.Context(), c, r, "", cmd.ErrOrStderr())
+	body, _, err := readBundle(cmd, c, r)
 	if err != nil {
 		return err
 	}

@@ -100,7 +100,7 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags.StringVar(&o.configuration, "cluster-configuration", "",
 		"YAML `file` with the cluster record. The cluster is registered or updated at startup and whenever the file changes. Omitted fields keep their values. Fields that the role binding does not make writable are ignored. A dry run does not send the record.")
 	flags.StringVar(&o.verifyKey, "verify-key", "",
-		"PEM `file` with the hub's public signing key. Only bundles with a valid signature are installed.")
+		"PEM `file` with the hub's public signing keys. Only bundles with a valid signature are installed.")
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "",
 		"The kubeconfig `file` for the Kubernetes API server. Defaults to kubectl's configuration, or to the service account in a pod.")
 	flags.StringVar(&o.context, "kube-context", "", "The kubeconfig `context` to use.")

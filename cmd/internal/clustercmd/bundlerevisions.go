@@ -11,8 +11,8 @@ import (
 )
 
 const bundleRevisionsLong = "List the revisions at which a cluster's bundle changed, newest first, with the number of objects at each revision.\n\n" +
-	"To print the bundle at revision N, run `meshwright bundle CLUSTER --revision N`. The hub can reconstruct an\n" +
-	"earlier bundle as long as it retains all changes since that revision."
+	"To read the objects at revision N, run `meshwright bundle CLUSTER --revision N`. The hub can reconstruct\n" +
+	"earlier objects as long as it retains all changes since that revision."
 
 func newBundleRevisions(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable

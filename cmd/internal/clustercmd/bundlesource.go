@@ -23,7 +23,7 @@ type bundleSource struct {
 	config        client.Config
 	cluster       intent.Path
 	configuration string       // the file with the cluster record, or ""
-	verifyKey     string       // the file with the public key that verifies bundles, or ""
+	verifyKey     string       // the file with the public keys that verify bundles, or ""
 	confirm       bool         // send the record even if it leaves pods without an authorization policy
 	warn          func(string) // called with each warning about the record or the bundle
 
@@ -43,7 +43,7 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 	provider, name, _ := strings.Cut(cluster, "/")
 	s := &bundleSource{config: config, cluster: intent.ClusterPath(provider, name), verifyKey: o.verifyKey, confirm: o.confirm}
 	if s.verifyKey != "" {
-		if _, err := readVerifyKey(s.verifyKey); err != nil {
+		if _, err := readVerifyKeys(s.verifyKey); err != nil {
 			return nil, cli.Usagef("%w", err)
 		}
 	}
@@ -98,7 +98,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 		options.Record = []byte(configuration)
 	}
 	if s.verifyKey != "" {
-		if options.VerifyKey, err = readVerifyKey(s.verifyKey); err != nil {
+		if options.VerifyKeys, err = readVerifyKeys(s.verifyKey); err != nil {
 			return nil, err
 		}
 	}

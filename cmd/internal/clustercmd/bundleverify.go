@@ -40,7 +40,7 @@ func newBundleVerify() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` with the hub's public signing key.")
+	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` with the hub's public signing keys.")
 	return cmd
 }
 

@@ -24,7 +24,10 @@ If an update would admit callers that the cluster now refuses, the command lists
 paused until you do, or until you name the cluster's trust domain with --readmit.
 
 The acceptance also applies to an agent that connects later. It does not cover a later restore or recovery, and it
-expires if the agent first receives an update from another store.`
+expires if the agent first receives an update from another store.
+
+An installer also pauses updates, but this command can't resume it. In that cluster, run
+` + "`meshwright bundle install --once --accept-new-source`" + ` instead.`
 
 func newResume(conn *cli.Connection) *cobra.Command {
 	var choice client.AcceptOptions

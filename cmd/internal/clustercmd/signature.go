@@ -4,19 +4,30 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// verifyBundle verifies the signature of body with the public key in keyFile.
+// verifyBundle verifies the signature of body with the public keys in keyFile.
 func verifyBundle(keyFile string, body, signature []byte) error {
-	key, err := readVerifyKey(keyFile)
+	keys, err := readVerifyKeys(keyFile)
 	if err != nil {
 		return err
 	}
-	return nameKeyFile(client.VerifySignature(key, body, signature), keyFile)
+	return nameKeyFile(client.VerifySignature(keys, body, signature), keyFile)
+}
+
+// verifyDelivery is like [verifyBundle], but also checks that a response's body is the whole bundle of cluster.
+func verifyDelivery(keyFile string, cluster intent.Path, h http.Header, body []byte) error {
+	keys, err := readVerifyKeys(keyFile)
+	if err != nil {
+		return err
+	}
+	return nameKeyFile(client.VerifyDelivery(keys, cluster, h, body), keyFile)
 }
 
 // nameKeyFile adds the file of the key to an error about a wrong signature.
@@ -27,14 +38,14 @@ func nameKeyFile(err error, keyFile string) error {
 	return err
 }
 
-func readVerifyKey(file string) (ed25519.PublicKey, error) {
+func readVerifyKeys(file string) ([]ed25519.PublicKey, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, fmt.Errorf("--verify-key: %w", err)
 	}
-	key, err := access.ParsePublicKey(text)
+	keys, err := access.ParsePublicKeys(text)
 	if err != nil {
 		return nil, fmt.Errorf("--verify-key %s: %w", file, err)
 	}
-	return key, nil
+	return keys, nil
 }

@@ -29,6 +29,7 @@ import (
 
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
 const (
@@ -67,7 +68,7 @@ func (c *Config) Validate() error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("--http-addr: %w", err)
-	case !access.IsLocalHost(host) && !slices.Contains(c.Insecure, unauthenticatedHTTP.Name):
+	case !network.IsLocalHost(host) && !slices.Contains(c.Insecure, unauthenticatedHTTP.Name):
 		return fmt.Errorf("--http-addr %s can be reached from other machines: use a loopback address, or %s",
 			c.HTTPAddr, unauthenticatedHTTP.Acceptance())
 	case c.Server == "":

@@ -212,9 +212,6 @@ func observeTokenError(set *IntentSet, err error) observation {
 
 // observeHubError describes a failed request. refusal is the state for a request that the hub has refused.
 func observeHubError(err error, refusal state) observation {
-	if unreachable, ok := errors.AsType[*client.UnreachableError](err); ok {
-		err = unreachable.Unwrap() // without the advice for the command line
-	}
 	p, isProblem := errors.AsType[*client.Problem](err)
 	if !isProblem {
 		return observation{state: unavailable, message: err.Error()}

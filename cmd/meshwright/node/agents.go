@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/server/enrollment"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
@@ -58,6 +59,6 @@ func (n *Node) agentHubs() []string {
 
 // isDialable reports whether addr has a port and a specific host, rather than a wildcard address.
 func isDialable(addr string) bool {
-	host, err := access.ParseHost(addr)
+	host, err := network.ParseHost(addr)
 	return err == nil && host != "" && !net.ParseIP(host).IsUnspecified()
 }

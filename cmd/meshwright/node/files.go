@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/clusters/controllers/dnsupdate"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/credential"
 	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/raftstore/archive"
@@ -30,12 +31,12 @@ func (c Config) CheckFiles() error {
 			return tls.LoadX509KeyPair(pair.cert, pair.key)
 		})
 	}
-	checkFile(&v, "rest-client-ca", c.RESTClientCA, access.ReadCAFile)
-	checkFile(&v, "xds-client-ca", c.XDSClientCA, access.ReadCAFile)
-	checkFile(&v, "raft-ca", c.RaftCA, access.ReadCAFile)
-	checkFile(&v, "orchestrator-ca", c.OrchestratorCA, access.ReadCAFile)
-	checkFile(&v, "orchestrator-token-file", c.OrchestratorTokenFile, access.ReadSecret)
-	checkFile(&v, "emco-etcd-password-file", c.EMCOEtcdPasswordFile, access.ReadSecret)
+	checkFile(&v, "rest-client-ca", c.RESTClientCA, credential.ReadCAFile)
+	checkFile(&v, "xds-client-ca", c.XDSClientCA, credential.ReadCAFile)
+	checkFile(&v, "raft-ca", c.RaftCA, credential.ReadCAFile)
+	checkFile(&v, "orchestrator-ca", c.OrchestratorCA, credential.ReadCAFile)
+	checkFile(&v, "orchestrator-token-file", c.OrchestratorTokenFile, credential.ReadSecret)
+	checkFile(&v, "emco-etcd-password-file", c.EMCOEtcdPasswordFile, credential.ReadSecret)
 	checkFile(&v, "encryption-key-file", c.EncryptionKeyFile, archive.ReadKeyring)
 	checkFile(&v, "signing-key-file", c.SigningKeyFile, readSigningKey)
 	checkFile(&v, "dns-config", c.DNSConfigFile, dnsupdate.ReadSettings)

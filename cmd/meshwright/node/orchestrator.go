@@ -10,8 +10,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/emco/contextupdate"
-	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/lifecycle"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
 // newReporter creates the reporter that notifies orchestrators about this node. The reporter does nothing if no
@@ -89,7 +89,7 @@ func (c Config) validateOrchestrator(v *violations) {
 				continue
 			}
 			sendsToken := f.getsToken && c.OrchestratorTokenFile != ""
-			isExposed := !strings.HasSuffix(u.Scheme, "s") && !access.IsLocalHost(u.Hostname())
+			isExposed := !strings.HasSuffix(u.Scheme, "s") && !network.IsLocalHost(u.Hostname())
 			if sendsToken && isExposed && !c.accepts(plaintextOrchestrator) {
 				v.add(f.flag, "the token in --orchestrator-token-file would be sent to %s without TLS: use %ss, or %s",
 					lifecycle.DisplayURL(u), u.Scheme, plaintextOrchestrator.Acceptance())

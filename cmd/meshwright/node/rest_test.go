@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -34,7 +34,7 @@ func TestSignedBundle(t *testing.T) {
 			t.Errorf("%s: the signature %q is invalid", format, resp.Header.Get("Meshwright-Signature"))
 		}
 		h := resp.Header
-		text := access.DeliveryText(clusterKey.ClusterName(), h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
+		text := response.DeliveryText(clusterKey.ClusterName(), h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
 		if delivery, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature")); err != nil || !ed25519.Verify(public, text, delivery) {
 			t.Errorf("%s: the signature %q of the delivery is invalid", format, h.Get("Meshwright-Delivery-Signature"))
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
 // violations collects the errors of a configuration.
@@ -52,7 +53,7 @@ func (c Config) Validate() error {
 	if c.DebounceMax > 10*time.Second {
 		v.add("debounce-max", "must be at most 10s, because a starting istiod waits for the push; got %s", c.DebounceMax)
 	}
-	if host, err := access.ParseHost(c.PprofAddr); c.PprofAddr != "" && (err != nil || !access.IsLocalHost(host)) {
+	if host, err := network.ParseHost(c.PprofAddr); c.PprofAddr != "" && (err != nil || !network.IsLocalHost(host)) {
 		v.add("pprof-addr", "must be a loopback address with a port, because profiles are served without authentication; got %q",
 			c.PprofAddr)
 	}
@@ -113,7 +114,7 @@ func (c Config) validateFiles(v *violations) {
 func (c Config) validateMembership(v *violations) {
 	for _, f := range []struct{ flag, addrs string }{{"join", c.Join}, {"advertise-addr", c.AdvertiseAddr}} {
 		for _, addr := range splitList(f.addrs) {
-			if host, err := access.ParseHost(addr); err != nil || host == "" {
+			if host, err := network.ParseHost(addr); err != nil || host == "" {
 				v.add(f.flag, "%q is not a host:port", addr)
 			}
 		}
@@ -199,10 +200,10 @@ func (c Config) listeners() []listener {
 // validateListeners checks that other machines reach only protected addresses.
 func (c Config) validateListeners(v *violations) {
 	for _, l := range c.listeners() {
-		switch host, err := access.ParseHost(l.addr); {
+		switch host, err := network.ParseHost(l.addr); {
 		case err != nil:
 			v.add(l.flag, "%q is not a host:port", l.addr)
-		case l.lacks != "" && !access.IsLocalHost(host) && !c.accepts(l.risk):
+		case l.lacks != "" && !network.IsLocalHost(host) && !c.accepts(l.risk):
 			v.add(l.flag, "other machines could reach %s without %s: %s, or %s", l.addr, l.lacks, l.remedy, l.risk.Acceptance())
 		}
 	}
@@ -211,7 +212,7 @@ func (c Config) validateListeners(v *violations) {
 // isLocal reports whether only this machine can reach the node.
 func (c Config) isLocal() bool {
 	for _, l := range c.listeners() {
-		if host, _, err := net.SplitHostPort(l.addr); err != nil || !access.IsLocalHost(host) {
+		if host, _, err := net.SplitHostPort(l.addr); err != nil || !network.IsLocalHost(host) {
 			return false
 		}
 	}

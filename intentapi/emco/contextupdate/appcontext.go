@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/intentapi/emco"
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/credential"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 )
 
@@ -168,7 +168,7 @@ func (e *Etcd) connect(ctx context.Context) (*clientv3.Client, error) {
 		}
 	}
 	if e.User != "" {
-		password, err := access.ReadSecret(e.PasswordFile)
+		password, err := credential.ReadSecret(e.PasswordFile)
 		if err != nil {
 			return nil, fmt.Errorf("read the password: %w", err)
 		}

@@ -27,6 +27,7 @@ type admission struct {
 	isTenant   bool
 	tenant     intent.Path // see [access.Identity.Tenant]
 	isInFlight bool
+	endWatch   func() // nil unless the request is a watch
 
 	untimed context.Context // the context without the deadline of [Request.runWithDeadline]
 }
@@ -87,8 +88,11 @@ func (r *Request) runWithDeadline(handler Handler) (*Response, error) {
 	return resp, err
 }
 
-// leave releases the limiter at the end of the request.
+// leave releases the limiter after the response has been written.
 func (r *Request) leave() {
+	if r.endWatch != nil {
+		r.endWatch()
+	}
 	if r.limiter != nil {
 		r.leaveFlight()
 		r.server.limiters.release(r.limiter)
@@ -103,14 +107,14 @@ func (r *Request) leaveFlight() {
 }
 
 // AddWatcher registers the request as a watch, or rejects it if there are too many watches. A watch has no
-// deadline, and does not count against the concurrency limit. The handler must call release when the request
-// ends.
-func (r *Request) AddWatcher() (release func(), err error) {
+// deadline, and does not count against the concurrency limit. It counts as a watch until its response has been
+// written, even if the client has stopped reading.
+func (r *Request) AddWatcher() error {
 	all := &r.server.limiters
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if limit, name := r.watchLimit(); r.isTenant && r.limiter.watchers >= limit {
-		return nil, tooManyRequests(5, "%s has reached %d open watches on this node, which is %s; close a watch, or use another node",
+		return tooManyRequests(5, "%s has reached %d open watches on this node, which is %s; close a watch, or use another node",
 			r.limiterName(), r.limiter.watchers, name)
 	}
 
@@ -120,7 +124,7 @@ func (r *Request) AddWatcher() (release func(), err error) {
 		poolLimit = r.server.MaxInstallers
 	}
 	if all.watchers[pool] >= poolLimit {
-		return nil, tooManyRequests(5, "this node has reached its limit of %d watches; use another node, or try again later", poolLimit)
+		return tooManyRequests(5, "this node has reached its limit of %d watches; use another node, or try again later", poolLimit)
 	}
 
 	count := func(n int) {
@@ -132,11 +136,12 @@ func (r *Request) AddWatcher() (release func(), err error) {
 	r.IsLongLived = true
 	r.Context = r.untimed
 	r.leaveFlight()
-	return func() {
+	r.endWatch = func() {
 		all.mu.Lock()
 		defer all.mu.Unlock()
 		count(-1)
-	}, nil
+	}
+	return nil
 }
 
 // watchLimit returns the number of watches that the tenant may have, and a description of that limit for error

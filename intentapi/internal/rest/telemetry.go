@@ -147,11 +147,16 @@ func (r *Request) auditAttributes(status int) ([]slog.Attr, bool) {
 	return attrs, true
 }
 
-// AuditKeys logs that the response contains private keys. cluster is the cluster that they are for, or "" if
-// they are for the whole store.
+// AuditKeys logs that the response contains private keys, and forbids caches to store it. cluster is the cluster that
+// they are for, or "" if they are for the whole store.
 func (r *Request) AuditKeys(cluster intent.Path, keys []intent.KeyRef) {
+	if len(keys) == 0 {
+		return
+	}
+	r.Gin.Header("Cache-Control", "no-store")
+
 	req := r.received
-	if req.Method == http.MethodHead || len(keys) == 0 {
+	if req.Method == http.MethodHead {
 		return
 	}
 	logger := r.server.Logger.With("request_id", r.ID, "method", req.Method, "path", req.URL.Path, "peer", req.RemoteAddr)

@@ -187,10 +187,7 @@ export async function render({ main, rest, signal }) {
   search.addEventListener('input', showObjects);
 
   // With `delivery: xds`, the bundle omits the Istio objects, so read the objects of all projects instead.
-  const objectsURL = (query = {}) => {
-    const text = String(new URLSearchParams(status.delivery === 'xds' ? { ...query, project: '*' } : query));
-    return `${path}/bundle${text && '?'}${text}`;
-  };
+  const objectsURL = () => `${path}/bundle${status.delivery === 'xds' ? '?project=*' : ''}`;
   const loadBundle = async () => {
     try {
       const { body, headers } = await request(objectsURL(), { signal, headers: { Accept: 'application/json' } });
@@ -206,8 +203,8 @@ export async function render({ main, rest, signal }) {
   const loadAcknowledged = async () => {
     const revision = earlierRevision(status);
     if (!revision || revision === acknowledged.revision) return;
-    acknowledged = await get(objectsURL({ revision }), signal)
-      .then((body) => ({ items: body.items ?? body.objects, revision }), (error) => ({ error: `The objects can't be shown: ${error.message}.` }));
+    acknowledged = await get(`${path}/bundle?project=*&revision=${revision}`, signal)
+      .then((body) => ({ items: body.objects, revision }), (error) => ({ error: `The objects can't be shown: ${error.message}.` }));
   };
   const loadHistory = async () => {
     const list = changes.lastElementChild;

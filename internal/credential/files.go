@@ -1,4 +1,5 @@
-package access
+// Package credential reads tokens, certificates and keys. It imports only the standard library, because the Go client uses it.
+package credential
 
 import (
 	"crypto/x509"
@@ -26,10 +27,11 @@ func ReadCAFile(file string) (*x509.CertPool, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parseCAFile(file, text)
+	return ParseCAFile(file, text)
 }
 
-func parseCAFile(file string, text []byte) (*x509.CertPool, error) {
+// ParseCAFile returns the CA certificates in text, which was read from file.
+func ParseCAFile(file string, text []byte) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("%s %w", file, errNoCertificate)
@@ -37,9 +39,9 @@ func parseCAFile(file string, text []byte) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// readPEMFiles returns the contents of each file, or nil for an empty file name. An empty file is an error, so
+// ReadPEMFiles returns the contents of each file, or nil for an empty file name. An empty file is an error, so
 // that it is not mistaken for a file that was not configured.
-func readPEMFiles(files ...string) (content [][]byte, err error) {
+func ReadPEMFiles(files ...string) (content [][]byte, err error) {
 	content = make([][]byte, len(files))
 	for i, file := range files {
 		if file == "" {

@@ -1,4 +1,4 @@
-package access
+package credential
 
 import (
 	"crypto/tls"
@@ -35,7 +35,7 @@ func ParseClientTLS(ca, cert, key []byte) (*tls.Config, error) {
 
 // LoadClientTLS is [ParseClientTLS] for files, each of which may be "". It reads them once.
 func LoadClientTLS(caFile, certFile, keyFile string) (*tls.Config, error) {
-	content, err := readPEMFiles(caFile, certFile, keyFile)
+	content, err := ReadPEMFiles(caFile, certFile, keyFile)
 	if err != nil {
 		return nil, err
 	}
