@@ -150,7 +150,7 @@ func (i *Installer) checkSource(last *record, b *Bundle, digest string) error {
 			intent.FormatClusters(last.cluster), intent.FormatClusters(i.Cluster))}
 	}
 	effect := timeline.Changes
-	if b.ETag == last.etag || digest == last.digest {
+	if digest == last.digest { // no signature covers the ETag
 		effect = timeline.ChangesNothing
 	} else if len(b.Objects) == 0 {
 		effect = timeline.Empties
