@@ -69,12 +69,17 @@ func IsGatewayClient(st *state.State, client *intent.Object) bool {
 }
 
 // IsGatewayIn reports whether the client's pods in namespace are a gateway, although it is declared like an app. That is a gateway that
-// istiod deploys, or one of the cluster's ingress gateways. Istio's chart names a gateway's service account after the gateway.
+// istiod deploys, or one of the cluster's ingress gateways. If the record states no service account, it is assumed to be named after the
+// gateway, as in Istio's charts.
 //
 // A gateway follows only the user's own route, and Istio doesn't chain VirtualServices, so the service's routes don't apply to its calls.
 func (c *Client) IsGatewayIn(namespace string, cluster *v1.ClusterSpec) bool {
 	return intent.SelectsGateway(c.PodLabels) || slices.ContainsFunc(cluster.GatewaysOf(v1.Ingress), func(g *v1.Gateway) bool {
-		return g.Namespace == namespace && cmp.Or(g.ServiceAccount, g.Name) == c.ServiceAccount
+		accounts := []string{g.ServiceAccount}
+		if g.ServiceAccount == "" {
+			accounts = []string{g.Name, "istio-" + g.Name}
+		}
+		return g.Namespace == namespace && slices.Contains(accounts, c.ServiceAccount)
 	})
 }
 

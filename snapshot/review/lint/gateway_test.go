@@ -45,12 +45,14 @@ spec: {port: 80, protocol: HTTP, clients: [web, {name: ingress, %s}], routes: [%
 		isWarned               bool
 	}{
 		"the chart's account":        {"", asPublic, timeout, true},
+		"the classic account":        {"", "namespaces: [istio-system], serviceAccount: istio-public", timeout, true},
 		"the record's account":       {"serviceAccount: edge", "namespaces: [istio-system], serviceAccount: edge", timeout, true},
 		"a deployed gateway":         {"", "labels: {gateway.networking.k8s.io/gateway-name: own}", timeout, true},
 		"a route for the gateway":    {"", asPublic, "{name: own, match: [{clients: [ingress]}], timeout: 1s}", true},
 		"a route for another client": {"", asPublic, "{name: own, match: [{clients: [web]}], timeout: 1s}", false},
 		"no route":                   {"", asPublic, "", false},
 		"another account":            {"serviceAccount: edge", asPublic, timeout, false},
+		"an app beside the gateway":  {"", "namespaces: [istio-system], serviceAccount: prometheus", timeout, false},
 		"another namespace":          {"", "serviceAccount: public", timeout, false},
 	} {
 		t.Run(name, func(t *testing.T) {
