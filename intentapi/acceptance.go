@@ -86,7 +86,7 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 		if r.State.Get(cluster) == nil {
 			return nil, r.notFound(referenceTo(cluster), response.WithoutDeleted)
 		}
-		if r.State.ClusterStatus(cluster).Installer != nil && !r.State.HasAgent(cluster) {
+		if r.State.ClusterStatus(cluster).Installer != nil && !r.State.HasJoinedAgent(cluster) {
 			return nil, problem.New(http.StatusConflict, "cluster "+cluster.ShortClusterName()+
 				" has an installer instead of an agent, and the hub can't resume an installer: if the hub's bundle is correct, run `meshwright bundle install --once --accept-new-source` there")
 		}

@@ -132,6 +132,7 @@ func TestBundlePosition(t *testing.T) {
 func TestResumeBesideInstaller(t *testing.T) {
 	s := start(t)
 	s.fleet()
+	s.must(200, "POST", "/v2/resume?cluster=acme/edge-1", "") // nothing has reported yet
 	s.reportBundle(204, edge1, s.fetchBundle(edge1), "")
 	s.must(409, "POST", "/v2/resume?cluster=acme/edge-2,acme/edge-1", "")
 	diff(t, "the other cluster is resumed", false, s.store.State().HasAgent(intent.ClusterPath("acme", "edge-2")))

@@ -103,7 +103,7 @@ func TestRestore(t *testing.T) {
 			"Repeat them now, starting with the quarantines: until then, a stolen cluster can connect and obtain a mesh CA"),
 		warning.New(warning.TrustDomainChanged, "", "a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: "+
 			"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain"),
-		warning.New(warning.UpdatesPaused, "", "an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster resume`"),
+		warning.New(warning.UpdatesPaused, "", "an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster resume`; for an installer, run `meshwright bundle install --once --accept-new-source` instead"),
 	})+"}"), r.decoded(t))
 	diff(t, "another store's objects", content, empty.content())
 }

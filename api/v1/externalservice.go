@@ -70,7 +70,7 @@ type ExternalServiceSpec struct {
 	//
 	// If there are several, calls to the host are balanced among them. A call to one of the addresses is not part of
 	// the external service: it bypasses `tls` and `egressGateway`, and `REGISTRY_ONLY` refuses it. If apps call the
-	// addresses, write one document for each address.
+	// addresses, write one document for each address, each with its own host name.
 	Endpoints []string `json:"endpoints,omitempty"`
 	// Makes the mesh originate TLS for the app's calls. The server's certificate must be valid for the name in `sni`,
 	// and be signed by `caCertificate` or by the CA in the `credentialName` Secret. If neither is set, it must be

@@ -73,9 +73,9 @@ func TestVerifyBundle(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			server, file := startBundleServer(t, test.body, test.signatures), filepath.Join(t.TempDir(), "bundle.sig")
-			got := meshwright("", nil, "bundle", "edge/a", "--server", server, "--verify-key", key, "--signature", file)
+			got := meshwright("", nil, "bundle", "edge/a", "--server", server, "--verify-key", key, "--signature", file, "-o", "json")
 			written, _ := os.ReadFile(file)
-			if test.err == "" && (got.Code != cli.ExitOK || got.Stdout != bundle || !ed25519.Verify(private.Public().(ed25519.PublicKey), []byte(bundle), written)) {
+			if test.err == "" && (got.Code != cli.ExitOK || !strings.Contains(got.Stdout, `"kind": "List"`) || !ed25519.Verify(private.Public().(ed25519.PublicKey), []byte(bundle), written)) {
 				t.Errorf("%+v", got)
 			}
 			if test.err != "" && (got.Code != cli.ExitRefused || got.Stdout != "" || len(written) > 0 || !strings.Contains(got.Stderr, test.err)) {
@@ -187,6 +187,9 @@ func TestAlteredBundleRequests(t *testing.T) {
 		objects, _ = c.Bundle(t.Context(), intent.ClusterPath("edge", "shop-1"), client.BundleVersion{}, options) // nil if it is refused
 		return files, objects
 	}
+	printBundle := func(server string) string {
+		return meshwright("", nil, "bundle", "shop-1", "--verify-key", bothKeys, "--server", server).Stdout
+	}
 	wantFiles, want := download(hub.String())
 	if wantFiles == nil || want == nil || !slices.Contains(queries, "kinds=Namespace") {
 		t.Fatalf("without a proxy, got %v and %v; the queries are %q", wantFiles, want, queries)
@@ -197,6 +200,9 @@ func TestAlteredBundleRequests(t *testing.T) {
 			alter(r.Out)
 		}})
 		files, got := download(proxy.URL)
+		if printed := printBundle(proxy.URL); printed != "" && printed != printBundle(hub.String()) {
+			t.Errorf("%s: the command has printed %.100q", name, printed)
+		}
 		proxy.Close()
 		if (files != nil || name == "nothing") && !maps.Equal(files, wantFiles) {
 			t.Errorf("%s: the command has written %v", name, slices.Sorted(maps.Keys(files)))

@@ -34,7 +34,7 @@ func (p Place) DocumentStart() field.Position {
 // IsDefaulted reports whether the document omits the field at pointer, which has received a default.
 func (p Place) IsDefaulted(pointer string) bool { return p.defaults[pointer] != "" }
 
-// HasSpecField reports whether the document's spec has a field with this name, whose value is not null.
+// HasSpecField reports whether the document's spec has a field with this name.
 func (p Place) HasSpecField(name string) bool {
 	node := p.node
 	for _, key := range []string{"spec", name} {
@@ -43,7 +43,7 @@ func (p Place) HasSpecField(name string) bool {
 		}
 		node = cmp.Or(node.Alias, node)
 	}
-	return node.ShortTag() != "!!null"
+	return true
 }
 
 var pointerUnescapes = strings.NewReplacer("~1", "/", "~0", "~")

@@ -29,7 +29,7 @@ func warnOfNewTimeline(_ context.Context, w *write) ([]warning.Warning, error) {
 			"a cluster whose trust domain changed after the backup has its earlier trust domain again, and other clusters will refuse its calls: "+
 				"repeat that change, for example by quarantining the cluster and releasing it with --new-trust-domain"),
 		warning.New(warning.UpdatesPaused, "",
-			"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster resume`"),
+			"an agent that received changes after the backup was taken keeps those changes and pauses updates, until you write the changes again or run `meshwright cluster resume`; for an installer, run `meshwright bundle install --once --accept-new-source` instead"),
 	}, nil
 }
 

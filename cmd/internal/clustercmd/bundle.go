@@ -1,7 +1,9 @@
 package clustercmd
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -17,6 +19,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/manifest"
 )
 
 const bundleLong = `Print a cluster's bundle, which contains the objects to apply to the cluster's API server.
@@ -74,8 +77,10 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			if cmd.Flags().Changed("revision") {
 				r.Query.Set("revision", strconv.FormatUint(revision, 10))
 				r.Query.Set("project", v1.AllProjects)
-			}
-			if cmd.Flags().Changed("project") {
+				if cmd.Flags().Changed("project") && project != v1.AllProjects {
+					return cli.Usagef("--revision prints the objects of all projects, and cannot be used with --project")
+				}
+			} else if cmd.Flags().Changed("project") {
 				r.Query.Set("project", project)
 			}
 			if r.Query.Has("project") {
@@ -102,6 +107,9 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			}
 			if err != nil {
 				return err
+			}
+			if f == cli.FormatYAML && !bytes.Equal(manifest.JoinDocuments(manifest.SplitDocuments(body)), body) { // no signature covers the format
+				return errors.New("the response is not a stream of YAML documents; check whether a proxy changes the Accept header")
 			}
 			if out != "" {
 				return exportBundle(cmd.OutOrStdout(), cmd.ErrOrStderr(), out, path.ClusterName(), body, signed)

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -62,14 +61,9 @@ func exportBundle(stdout, stderr io.Writer, path, cluster string, bundle, signat
 // last. Apart from their first lines, the other files match the bundle's documents byte for byte, so the
 // bundle's signature can be verified from them.
 func bundleFiles(mark string, bundle []byte) ([]cli.File, error) {
-	documents := manifest.SplitDocuments(bundle)
-	if !bytes.Equal(manifest.JoinDocuments(documents), bundle) { // the signatures don't cover the format, and the directory would be emptied
-		return nil, errors.New("it is not a stream of YAML documents; check whether a proxy changes the Accept header")
-	}
-
 	names := []string{}
 	files := []cli.File{}
-	for _, text := range documents {
+	for _, text := range manifest.SplitDocuments(bundle) {
 		var object map[string]any
 		if err := yaml.Unmarshal(text, &object); err != nil {
 			return nil, err

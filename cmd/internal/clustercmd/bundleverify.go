@@ -16,7 +16,9 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-const bundleVerifyLong = `Verify that a directory contains exactly the objects that the hub signed.
+const bundleVerifyLong = `Verify that a directory's kustomization.yaml lists exactly the objects that the hub signed.
+
+This doesn't prove that they are a cluster's whole bundle. To check that, write them with --verify-key.
 
 ` + "`meshwright bundle --out`" + ` saves the signature in the directory as bundle.sig. The signature covers the files as they
 were written, so first decrypt any file that you have encrypted since then.`

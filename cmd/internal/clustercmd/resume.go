@@ -54,7 +54,7 @@ func newResume(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			if len(done.Clusters) == 0 {
-				fmt.Fprintln(cmd.OutOrStdout(), "No matching clusters found.")
+				fmt.Fprintln(cmd.OutOrStdout(), "No matching clusters with an agent found. If an installer has paused, `meshwright status CLUSTER` says what to do.")
 			}
 			for _, name := range done.Clusters {
 				fmt.Fprintln(cmd.OutOrStdout(), "resumed", response.DescribeClusters(done.ClusterGroups, name))
