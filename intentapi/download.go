@@ -120,7 +120,8 @@ func (d download) respond(snap *snapshot.Snapshot, built intent.Revision) (*rest
 		signature := base64.StdEncoding.EncodeToString(body.Signature)
 		h.Set("Meshwright-Signature", signature)
 		if d.query.IsWhole() { // an installer would prune what a partial bundle omits
-			delivery := response.DeliveryText(d.cluster.ClusterName(), h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), signature)
+			position, revision := h.Get("Meshwright-Position"), h.Get("Meshwright-Revision")
+			delivery := response.DeliveryText(d.cluster.ClusterName(), position, revision, signature)
 			h.Set("Meshwright-Delivery-Signature", base64.StdEncoding.EncodeToString(ed25519.Sign(d.SigningKey, delivery)))
 		}
 	}

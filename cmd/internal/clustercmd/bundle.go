@@ -108,7 +108,8 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if f == cli.FormatYAML && !bytes.Equal(manifest.JoinDocuments(manifest.SplitDocuments(body)), body) { // no signature covers the format
+			// No signature covers the format.
+			if f == cli.FormatYAML && !bytes.Equal(manifest.JoinDocuments(manifest.SplitDocuments(body)), body) {
 				return errors.New("the response is not a stream of YAML documents; check whether a proxy changes the Accept header")
 			}
 			if out != "" {
