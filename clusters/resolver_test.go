@@ -15,7 +15,7 @@ func newStore(t testing.TB, clusters map[string][]string) *fleettest.MemoryStore
 	t.Helper()
 	m := fleettest.NewMemoryStore()
 	for name, authorities := range clusters {
-		m.MustApply(t, fleettest.PutOp(t, intent.ClusterPath("edge", name), &v1.ClusterSpec{Authorities: authorities}))
+		m.MustApply(t, fleettest.PutOp(t, intent.ClusterPath("edge", name), &v1.ClusterSpec{ConfigSourceHosts: authorities}))
 	}
 	return m
 }

@@ -26,7 +26,7 @@ func TestJoinToken(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
 	events := s.events(t.Context(), "?sinceRevision=1")
-	s.must(404, "GET", "/v2/agent-authority", "")
+	s.must(404, "GET", "/v2/agent-ca", "")
 	before := time.Now().Truncate(time.Millisecond)
 	created := s.must(201, "POST", "/v2/clusters/acme~edge-1/join-tokens", `{}`)
 	if created.header.Get("Cache-Control") != "no-store" {
@@ -46,14 +46,14 @@ func TestJoinToken(t *testing.T) {
 	authority := s.store.State().Get(intent.AgentCAPath)
 	s.must(201, "POST", "/v2/clusters/acme~edge-1/join-tokens", `{"spec":{"validFor":"168h"}}`)
 	if s.store.State().Get(intent.AgentCAPath) != authority {
-		t.Error("the second token has replaced the agent authority")
+		t.Error("the second token has replaced the agent CA")
 	}
 
 	key := authority.AgentCASpec().PrivateKey
 	secrets := []string{token.Token, hash, strings.Split(key, "\n")[1]}
 	for what, answer := range map[string]string{
 		"agent":       s.must(200, "GET", agentPath, "").body,
-		"authority":   s.must(200, "GET", "/v2/agent-authority", "").body,
+		"authority":   s.must(200, "GET", "/v2/agent-ca", "").body,
 		"cluster":     s.must(200, "GET", acmePrefix+"edge-1", "").body,
 		"audit":       s.must(200, "GET", "/v2/history", "").body,
 		"first event": next(t, events).Data, "second event": next(t, events).Data, "third event": next(t, events).Data,
@@ -125,7 +125,7 @@ func newAgentCA(t testing.TB) *v1.AgentCASpec {
 
 func agentCABody(t testing.TB, spec *v1.AgentCASpec) string {
 	t.Helper()
-	return encode(t, map[string]any{"metadata": map[string]any{"name": "agent-authority"}, "spec": spec})
+	return encode(t, map[string]any{"metadata": map[string]any{"name": "agent-ca"}, "spec": spec})
 }
 
 // TestAgentCA supplies an agent CA, and replaces it with a second CA while the first CA's certificates remain
@@ -133,17 +133,17 @@ func agentCABody(t testing.TB, spec *v1.AgentCASpec) string {
 func TestAgentCA(t *testing.T) {
 	s := start(t)
 	first, second := newAgentCA(t), newAgentCA(t)
-	answer := s.must(201, "PUT", "/v2/agent-authority", agentCABody(t, first)).body
+	answer := s.must(201, "PUT", "/v2/agent-ca", agentCABody(t, first)).body
 	if !strings.Contains(answer, `"privateKey":"sha256:`) {
 		t.Errorf("the answer has no fingerprint: %s", answer)
 	}
-	s.must(422, "PUT", "/v2/agent-authority", agentCABody(t, &v1.AgentCASpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
+	s.must(422, "PUT", "/v2/agent-ca", agentCABody(t, &v1.AgentCASpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
 	both := &v1.AgentCASpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
-	s.must(200, "PUT", "/v2/agent-authority", agentCABody(t, both))
+	s.must(200, "PUT", "/v2/agent-ca", agentCABody(t, both))
 	diff(t, "the keys during the rotation", second.PrivateKey+first.PrivateKey, s.store.State().Get(intent.AgentCAPath).AgentCASpec().PrivateKey)
 	// Later, a user who does not have the key removes the old certificate.
-	shown := s.must(200, "GET", "/v2/agent-authority", "").decoded(t).(map[string]any)
+	shown := s.must(200, "GET", "/v2/agent-ca", "").decoded(t).(map[string]any)
 	shown["spec"].(map[string]any)["certificate"] = second.Certificate
-	s.must(200, "PUT", "/v2/agent-authority", encode(t, shown))
+	s.must(200, "PUT", "/v2/agent-ca", encode(t, shown))
 	diff(t, "the authority", second, s.store.State().Get(intent.AgentCAPath).AgentCASpec())
 }

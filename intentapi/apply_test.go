@@ -195,7 +195,7 @@ func TestApplyLocatesErrors(t *testing.T) {
 	before := s.store.State()
 	for _, c := range []struct{ old, mistake, want string }{
 		{"allow:", "alow:", "400 the documents are invalid\nshop/catalog.yaml:9 (document 1): spec.clients[0].alow: is not a known field: did you mean allow?"},
-		{"8080", "0", "422 the documents are invalid\nshop/catalog.yaml:5 (document 1): spec.port: must be from 1 to 65535, but is 0"},
+		{"8080", "70000", "422 the documents are invalid\nshop/catalog.yaml:5 (document 1): spec.port: must be from 1 to 65535, but is 70000"},
 		{"prod", "prd", "404 group shop/prd not found\nshop/catalog.yaml:3 (document 1): metadata.group: correct metadata.project and metadata.group, or add a Group document"},
 		{"8080", "8080\n  globalName: basket.shop.mesh.internal", "409 service shop/prod/catalog: the object conflicts with another intent\nshop/catalog.yaml:6 (document 1): spec.globalName: " +
 			`host "basket.shop.mesh.internal" is claimed by ` + objectName(servicePath) + ": choose another globalName, or add the port to that intent's ports"},

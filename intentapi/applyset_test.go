@@ -77,7 +77,7 @@ const emergencyFiles = `{apiVersion: meshwright.io/v1, kind: Group, metadata: {n
 {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: stock, project: shop, group: store},
   spec: {port: 80, targetPort: 80, protocol: HTTP, openPorts: [9090], clients: [till, {name: audit, allow: [GET /a, GET /b]}]}}
 ---
-{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: tax, project: shop, group: store}, spec: {app: till, externalServiceName: tax.example, port: 443}}
+{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: tax, project: shop, group: store}, spec: {app: till, host: tax.example, port: 443}}
 ---
 {apiVersion: meshwright.io/v1, kind: RoleBinding, metadata: {name: auditors}, spec: {role: viewer, project: shop, subjects: [{user: ann}, {user: mallory}]}}`
 

@@ -476,7 +476,7 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 	case template == "/v2/mesh-ca", template == "/v2/mesh-ca/rotate":
 		ca := meshcatest.Encode(s.t, meshcatest.NewIssuingCA(s.t, time.Now()))
 		body = fmt.Sprintf(`{"chain":%q,"privateKey":%q}`, ca.Chain, ca.PrivateKey)
-	case template == "/v2/agent-authority":
+	case template == "/v2/agent-ca":
 		body = agentCABody(s.t, newAgentCA(s.t))
 	case template == "/v2/backup":
 		path += "?store=" + s.store.State().StoreID()

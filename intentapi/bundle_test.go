@@ -483,7 +483,7 @@ func (s *server) fleetWithoutMesh() string {
 	s.t.Helper()
 	s.must(200, "PUT", edge1URL, `{"spec":{"network":"n1","gateways":[
 		{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},{"name":"ingressgateway","role":"ingress","addresses":["192.0.2.11"]}]}}`)
-	s.must(201, "PUT", servicesPath+"/clock", `{"spec":{"app":"basket","labels":{"app":"clock"},"serviceName":"clock","port":123,"protocol":"UDP","serviceMesh":"none"}}`)
+	s.must(201, "PUT", servicesPath+"/clock", `{"spec":{"app":"basket","labels":{"app":"clock"},"serviceName":"clock","port":123,"protocol":"UDP","mesh":"none"}}`)
 	s.must(201, "PUT", servicesPath+"/clock/clients/web", `{"app":"web","labels":{"app":"web"},"cidrs":["192.0.2.0/24"]}`)
 	return servicesPath + "/clock"
 }
@@ -512,7 +512,7 @@ const pruningWarning = "this change deletes objects that control access, and the
 // TestTenantRevokesBesideBundle checks that a tenant is warned about stale copies, without the cluster's name.
 func TestTenantRevokesBesideBundle(t *testing.T) {
 	s, issuer := startWithAccess(t)
-	s.withToken(issuer.Token("root")).patchSpec(edge1, `"authorities":["edge-1.example"],"allowUnauthenticated":true`)
+	s.withToken(issuer.Token("root")).patchSpec(edge1, `"configSourceHosts":["edge-1.example"],"allowUnauthenticated":true`)
 	warnings := warning.Strings(s.withToken(issuer.Token("editor")).must(200, "DELETE", servicePath+"?cascade=true", "").namedWarnings(t))
 	diff(t, "warnings", []string{"on some clusters: " + pruningWarning},
 		slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "bundle") }))

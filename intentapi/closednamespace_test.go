@@ -126,7 +126,7 @@ func TestClosedNamespace(t *testing.T) {
 	out.apply(s, "a new open service", "", closableService("news", "app: news", "open"))
 	out.apply(s, "a new audited service", confirmAll, closableService("news", "app: news", "audit"))
 	out.apply(s, "reopening and auditing", plan, closableGroup(""), closableService("basket", "app: basket", "audit"))
-	const withoutSidecar = ", management: {sidecarProxy: 'no'}"
+	const withoutSidecar = ", mesh: no-proxy"
 	out.apply(s, "a service without a sidecar", confirmAll, closableService("web", "app: web", "clients"+withoutSidecar))
 	out.apply(s, "opening that service", "", closableService("web", "app: web", "open"+withoutSidecar))
 	s.must(200, "DELETE", closedGroupURL+"/services/web", "")

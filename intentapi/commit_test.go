@@ -110,7 +110,7 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 	var documents []string
 	for i := range 120 {
 		name := fmt.Sprintf("lone-%03d", i)
-		documents = append(documents, bodyAt(servicesPath+"/"+name, `"app":"lone","peers":"deny","labels":{"a":"b"},"serviceName":"`+name+`","port":1,"protocol":"TCP"`))
+		documents = append(documents, bodyAt(servicesPath+"/"+name, `"app":"lone","callsBetweenReplicas":"deny","labels":{"a":"b"},"serviceName":"`+name+`","port":1,"protocol":"TCP"`))
 	}
 	warnings := s.transact(200, "", documents...).warnings(t).([]any)
 	if len(warnings) != 101 {
@@ -135,14 +135,14 @@ func TestEachWarning(t *testing.T) {
 		{
 			name:    "a service with no placement",
 			path:    servicesPath + "/lone",
-			body:    `{"metadata":{"name":"lone"},"spec":{"app":"lone","peers":"deny","labels":{"app":"lone"},"serviceName":"lone","port":80,"protocol":"HTTP"}}`,
+			body:    `{"metadata":{"name":"lone"},"spec":{"app":"lone","callsBetweenReplicas":"deny","labels":{"app":"lone"},"serviceName":"lone","port":80,"protocol":"HTTP"}}`,
 			intent:  servicesPath + "/lone",
 			message: "the service does not run on any cluster: add app lone to its group's placements",
 			names:   []warning.Name{warning.AppNotPlaced},
 		},
 		{
 			name:    "a client of a service with no placement",
-			before:  []string{servicesPath + "/lone", `{"spec":{"app":"lone","peers":"deny","labels":{"app":"lone"},"serviceName":"lone","port":80,"protocol":"HTTP"}}`},
+			before:  []string{servicesPath + "/lone", `{"spec":{"app":"lone","callsBetweenReplicas":"deny","labels":{"app":"lone"},"serviceName":"lone","port":80,"protocol":"HTTP"}}`},
 			path:    servicesPath + "/lone/clients/web",
 			body:    `{"app":"web","labels":{"app":"web"}}`,
 			intent:  servicesPath + "/lone",

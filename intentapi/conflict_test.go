@@ -44,7 +44,7 @@ func resourceRival(api, kind, spec string) rival {
 }
 
 func externalServiceRival(protocol string) rival {
-	return rival{intents: [][2]string{{"external-services/x", `"app":"web","externalServiceName":"api.example","port":8443,"protocol":"` + protocol + `"`}}, loses: "ServiceEntry"}
+	return rival{intents: [][2]string{{"external-services/x", `"app":"web","host":"api.example","port":8443,"protocol":"` + protocol + `"`}}, loses: "ServiceEntry"}
 }
 
 // labelCluster returns a cluster record with an ingress gateway and the given labels.
@@ -72,7 +72,7 @@ func lostKinds(project string, before, after fleetObjects) string {
 func TestClusterWriteLeavesOutNewerIntent(t *testing.T) {
 	const ingress = "AuthorizationPolicy Gateway VirtualService" // the policy allows calls from the gateway
 	exposed := func(name string) rival {
-		return serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"`+name+`"`), ingress)
+		return serviceRival(serviceSpec("PROJECT", httpPort, `,"expose":{"hosts":["`+name+`"]}`), ingress)
 	}
 	routed := serviceRival(serviceSpec("db", httpPort, `,"routes":[{"name":"r","timeout":"1s"}]`), "EnvoyFilter VirtualService")
 	const jwt = `"app":"web","labels":{"app":"web"},"serviceName":"PROJECT",` + httpPort + `,"jwt":[{"issuer":"i","jwksUri":"https://PROJECT.example/keys"}]`
@@ -141,7 +141,7 @@ func TestClusterRecordContradictsIntent(t *testing.T) {
 	}
 
 	expectConfirmation(`"gateways":[{"name":"ingress","role":"ingress","addresses":["192.0.2.9"],"ports":{"https":5432}}]`,
-		"on acme/mall: spec.port of service games/main/db would conflict with the cluster record, so the external exposure would be omitted",
+		"on acme/mall: spec.ports of service games/main/db would conflict with the cluster record, so the external exposure would be omitted",
 		"on acme/mall: calls from outside the mesh to db.games.mesh.internal would fail: no ingress gateway exposes the service")
 	n.games.put(200, mainGroup("games"), "?confirm=true", `"namespace":"games","dataPlane":"ambient","placements":[{"apps":["web"],"clusters":[`+onMall+`]}]`)
 	expectConfirmation(mallGateway+`,"delivery":"xds"`,
@@ -159,7 +159,7 @@ func inZone(cluster string, labels ...string) string {
 // cluster already publishes.
 func TestNewClusterTakesDNSName(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z")) // with equal creation times, the paths break the tie
-	website := serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"www.example"`), "")
+	website := serviceRival(serviceSpec("PROJECT", httpPort, `,"expose":{"hosts":["www.example"]}`), "")
 	s.transact(200, "", inZone(mall, "b"), website.documents("a"), website.documents("b"))
 	objects := s.watchObjects(mall)
 	before := objects()
@@ -239,8 +239,8 @@ func tickingClock(c *intentapi.Config, _ *raftstore.Config) {
 }
 
 func TestTCPServiceCannotTakeDNSName(t *testing.T) {
-	const name = `,"externalName":"www.example"`
-	for _, victim := range []string{httpPort + `,"externalSupport":true`, tcpPort} {
+	const name = `,"expose":{"hosts":["www.example"]}`
+	for _, victim := range []string{httpPort + `,"expose":{}`, tcpPort} {
 		s := startWithRivals(t, serviceRival(serviceSpec("a", httpPort, ""), ""), serviceRival(serviceSpec("b", victim, name), ""))
 		s.transact(200, "", inZone(edge1, "a"), inZone(mall, "b"))
 		s.put(409, intentOf("a", "services/x"), "?confirm=true", serviceSpec("a", tcpPort, name+webClients))
@@ -329,7 +329,7 @@ func TestNestedLabelsShareCredentials(t *testing.T) {
 	r := newRepository(t)
 	bank := func(name, labels string) string {
 		return yamlDocument("ExternalService", "name: "+name+", project: retail, group: prod",
-			"app: till, labels: {"+labels+"}, externalServiceName: bank.example, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: "+name+"}")
+			"app: till, labels: {"+labels+"}, host: bank.example, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: "+name+"}")
 	}
 	r.must(200, "POST", "/v2/apply", bank("first", "app: till, tier: a"))
 	r.must(409, "POST", "/v2/apply", bank("second", "app: till"))

@@ -85,7 +85,7 @@ func TestDeletionStatus(t *testing.T) {
 			s := start(t)
 			s.fleet()
 			s.must(201, "PUT", rule, `{"timeout":"5s"}`)
-			s.must(201, "PUT", external, `{"spec":{"app":"web","labels":{"app":"web"},"externalServiceName":"pay.example.com","port":443,"protocol":"HTTPS"}}`)
+			s.must(201, "PUT", external, `{"spec":{"app":"web","labels":{"app":"web"},"host":"pay.example.com","port":443,"protocol":"HTTPS"}}`)
 			s.must(201, "PUT", raw, `{"spec":{"clusters":["acme/edge-1"],
 				"resource":{"apiVersion":"telemetry.istio.io/v1","kind":"Telemetry","metadata":{"name":"logs"},"spec":{}}}}`)
 			s.visit("edge-1", "edge-2")

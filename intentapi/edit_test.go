@@ -114,16 +114,15 @@ func TestEditRemovesLastEntry(t *testing.T) {
 	confirmed := func(r request) request { return request{r.method, r.url + "?confirm=true", r.body} }
 	deletion := func(name string) request { return request{"DELETE", servicePath + name, ""} }
 
-	isHTTP := func(st *state.State) bool { return st.Get(servicePath).ServiceSpec().Protocol == "HTTP" }
+	isHTTP := func(st *state.State) bool { return st.Get(servicePath).ServiceSpec().Ports[0].Protocol == "HTTP" }
 	isLimited := func(st *state.State) bool { return st.Get(clientPath).ClientSpec().Access == v1.AccessListed }
 	isClosed := func(st *state.State) bool {
-		external := st.Get(servicePath).ServiceSpec().External
-		return external != nil && external.ClientsOnly
+		return st.Get(servicePath).ServiceSpec().OutsideCallers == v1.OutsideCIDRs
 	}
 	const (
 		withRule, withRoute = `"protocol":"HTTP","clients":[{"name":"web","allow":["GET /a"]}]`, `"protocol":"HTTP","routes":[{"name":"slow","timeout":"1s"}]`
 		withClientRule      = `"protocol":"HTTP","clients":[{"name":"web","labels":{"app":"web"},"allow":[{"name":"read","methods":["GET"]}],"emco":{"access":"implied"}}]`
-		exposed             = `"protocol":"HTTP","externalSupport":true,"externalName":"basket.example",`
+		exposed             = `"protocol":"HTTP","expose":{"hosts":["basket.example"]},`
 		withCIDRs           = exposed + `"clients":["till",{"name":"web","cidrs":["192.0.2.0/24"]}]`
 	)
 	for name, c := range map[string]struct {
@@ -180,11 +179,11 @@ func TestWiderDocumentNeedsConfirmation(t *testing.T) {
 
 	s.must(200, "PUT", edge1URL, edge1WithIngress)
 	exposedTo := func(clients string) string {
-		return strings.Replace(basketDocument(clients), `"port"`, `"externalSupport":true,"externalName":"basket.example","port"`, 1)
+		return strings.Replace(basketDocument(clients), `"port"`, `"expose":{"hosts":["basket.example"]},"port"`, 1)
 	}
 	s.must(200, "POST", "/v2/apply?confirm=true", exposedTo(`"web",{"name":"office","cidrs":["192.0.2.0/24"]}`))
 	diff(t, "apply without the client with CIDRs", []string{
-		"on acme/edge-1: every address outside the mesh could call the pods with app=basket in shop (set external.clientsOnly to restrict access to the clients' cidrs)",
+		"on acme/edge-1: every address outside the mesh could call the pods with app=basket in shop (set outsideCallers: cidrs to restrict access to the clients' cidrs)",
 		"to confirm by name: --confirm=service/shop/production/basket",
 	}, s.do("POST", "/v2/apply", exposedTo(`"web"`)).losses(t))
 }

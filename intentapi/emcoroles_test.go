@@ -182,7 +182,9 @@ func TestEMCOPrivateKeys(t *testing.T) {
 		otherCertificate, _, _ := keyPair(t)
 		fingerprint := intent.KeyFingerprint(key)
 		body := func(certificate, key string) string {
-			return fmt.Sprintf(c.format, strings.Replace(adapterServiceBody[1:], `"port"`, exposure(certificate, key)+`,"port"`, 1))
+			exposure := `"externalSupport":true,"externalName":"basket.example",` +
+				`"external":{"externalCerts":{"serviceCertificate":"` + certificate + `","servicePrivateKey":"` + key + `"}}`
+			return fmt.Sprintf(c.format, strings.Replace(adapterServiceBody[1:], `"port"`, exposure+`,"port"`, 1))
 		}
 		preview := root.must(200, c.method, c.url+"?dryRun=true", body(certificate, key)).body
 		written := root.must(200, c.method, c.url, body(certificate, key)).body
@@ -198,7 +200,7 @@ func TestEMCOPrivateKeys(t *testing.T) {
 		wrong := body(certificate, intent.KeyFingerprint("another"))
 		root.must(422, c.method, c.url, wrong)
 		root.must(200, c.method, c.url+"?confirm=true", right)
-		diff(t, "the key after "+c.url, key, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
+		diff(t, "the key after "+c.url, key, s.store.State().Get(servicePath).ServiceSpec().Expose.TLS.ServerPrivateKey)
 		guess := func(body string) any { return stranger.do(c.method, c.url+"?dryRun=true", body).problem(t) }
 		diff(t, "the answers to guesses at "+c.url, guess(wrong), guess(right))
 	}

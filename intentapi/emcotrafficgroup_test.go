@@ -21,7 +21,7 @@ func startWithTrafficGroups(t *testing.T) *server {
 		yamlDocument("Group", "name: store~v1~production, project: shop", "placements: [{apps: [cart, catalog, search, stock, till], clusters: [acme/edge-1]}]")+
 			yamlDocument("Service", metadata("web~cart"), "labels: {app: cart}, port: 80, clients: [till]")+
 			yamlDocument("Service", metadata("web~catalog"), "labels: {app: catalog}, port: 80")+
-			yamlDocument("ExternalService", metadata("web~pay"), "app: cart, externalServiceName: pay.example.com, port: 443, protocol: TLS")+
+			yamlDocument("ExternalService", metadata("web~pay"), "app: cart, host: pay.example.com, port: 443, protocol: TLS")+
 			yamlDocument("Service", metadata("web2~search"), "labels: {app: search}, port: 80")+
 			yamlDocument("Service", metadata("stock"), "labels: {app: stock}, port: 80"))
 	return s

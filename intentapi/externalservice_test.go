@@ -41,7 +41,7 @@ func TestExternalService(t *testing.T) {
 	certificate, key, _ := keyPair(t)
 	body := func(name string, port int, tls string) string {
 		return encode(t, map[string]any{"metadata": map[string]any{"name": name}, "spec": map[string]any{
-			"app": "basket", "labels": map[string]any{"app": "basket"}, "externalServiceName": "pay.example.com", "port": port, "protocol": "HTTP", "egressGateway": true,
+			"app": "basket", "labels": map[string]any{"app": "basket"}, "host": "pay.example.com", "port": port, "protocol": "HTTP", "egressGateway": true,
 			"tls": json.RawMessage(tls),
 		}})
 	}

@@ -19,7 +19,7 @@ import (
 const (
 	bankProject = "/v2/projects/bank"
 	bankGroup   = bankGroups + "/production"
-	bankGrants  = `"clusters":["acme/edge-1"],"clusterSelector":{"matchLabels":{"tier":"edge"}},"namespaces":["bank"],"hostSuffixes":["bank.example"],
+	bankGrants  = `"clusters":["acme/edge-1"],"clusterSelector":{"tier":"edge"},"namespaces":["bank"],"hostSuffixes":["bank.example"],
 		"externalHosts":["rates.example"],"cidrs":["198.51.100.0/24"],"ingressPorts":[5432],"credentialNames":["bank-tls"],"jwksHosts":["id.bank.example"],
 		"resourceKinds":["ServiceEntry","VirtualService","DestinationRule","Gateway","RequestAuthentication","AuthorizationPolicy","HTTPRoute"]`
 	ledgerSpec = `"app":"ledger","labels":{"app":"ledger"},"serviceName":"ledger","port":8080,"protocol":"HTTP"`
@@ -144,27 +144,27 @@ func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 // gateways.
 func TestTenantAtSharedGateways(t *testing.T) {
 	root, tenant := startWithTenant(t)
-	exposed, external := ledgerSpec+`,"externalSupport":true,`, bankGroup+"/external-services/rates"
+	exposed, external := ledgerSpec+`,"expose":`, bankGroup+"/external-services/rates"
 	tcp := func(port string) string {
-		return strings.NewReplacer("8080", port, "HTTP", "TCP").Replace(ledgerSpec) + `,"externalSupport":true`
+		return strings.NewReplacer("8080", port, "HTTP", "TCP").Replace(ledgerSpec) + `,"expose":{}`
 	}
-	const calls = `"app":"ledger","port":443,"protocol":"HTTP","egressGateway":true,"externalServiceName":`
+	const calls = `"app":"ledger","port":443,"protocol":"HTTP","egressGateway":true,"host":`
 	checkGrantCases(t, root, tenant, []grantCase{
-		{"its own name", bankLedger, exposed + `"externalName":"*.bank.example","external":{"externalCerts":{"credentialName":"bank-tls"}}`, ""},
-		{"another name", bankLedger, exposed + `"externalName":"*.shop.example"`, "spec.externalName " + needs("host", "*.shop.example", "hostSuffixes")},
+		{"its own name", bankLedger, exposed + `{"hosts":["*.bank.example"],"tls":{"credentialName":"bank-tls"}}`, ""},
+		{"another name", bankLedger, exposed + `{"hosts":["*.shop.example"]}`, "spec.expose.hosts[0] " + needs("host", "*.shop.example", "hostSuffixes")},
 		{
-			"another Secret", bankLedger, exposed + `"external":{"externalCerts":{"credentialName":"shop-tls"}}`,
-			"spec.external.externalCerts.credentialName " + needs("Secret", "shop-tls", "credentialNames"),
+			"another Secret", bankLedger, exposed + `{"tls":{"credentialName":"shop-tls"}}`,
+			"spec.expose.tls.credentialName " + needs("Secret", "shop-tls", "credentialNames"),
 		},
 		{"its own port", bankLedger, tcp("5432"), ""},
-		{"another port", bankLedger, tcp("6379"), "spec.externalSupport " + needs("port", "6379", "ingressPorts")},
+		{"another port", bankLedger, tcp("6379"), "spec.expose " + needs("port", "6379", "ingressPorts")},
 		{"its own issuer", bankLedger, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example/keys"}]`, ""},
 		{
 			"another issuer", bankLedger, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example@vault.example/keys"}]`,
 			"spec.jwt[0].jwksUri " + needs("host", "vault.example", "jwksHosts"),
 		},
 		{"a granted call", external, calls + `"api.rates.example","endpoints":["198.51.100.7"],"tls":{"mode":"MUTUAL","credentialName":"bank-tls"}`, ""},
-		{"a call to another host", external, calls + `"basket.shop.mesh.internal"`, "spec.externalServiceName " + needs("host", "basket.shop.mesh.internal", "externalHosts")},
+		{"a call to another host", external, calls + `"basket.shop.mesh.internal"`, "spec.host " + needs("host", "basket.shop.mesh.internal", "externalHosts")},
 		{
 			"the gateway's identity for other pods", external, calls + `"rates.example","endpoints":["basket.shop.svc.cluster.local","10.0.0.7"]`,
 			"spec.endpoints[0] " + needs("host", "basket.shop.svc.cluster.local", "externalHosts") + "\nspec.endpoints[1] " + needs("CIDR", "10.0.0.7/32", "cidrs"),

@@ -272,15 +272,15 @@ func TestCuttingOffIstiod(t *testing.T) {
 		client     response.Peer
 		spec, want string
 	}{
-		"no hosts":        {direct, "allowUnauthenticated: true", "spec.authorities would lack the host that it dials"},
-		"a mistyped host": {direct, "allowUnauthenticated: true, authorities: [dc.exmaple, old.example]", "spec.authorities would lack the host that it dials"},
-		"no permission":   {direct, "authorities: [dc.example, old.example]", "it has no credential, and spec.allowUnauthenticated would be off"},
-		"an unused host":  {direct, "allowUnauthenticated: true, authorities: [dc.example]", ""},
+		"no hosts":        {direct, "allowUnauthenticated: true", "spec.configSourceHosts would lack the host that it dials"},
+		"a mistyped host": {direct, "allowUnauthenticated: true, configSourceHosts: [dc.exmaple, old.example]", "spec.configSourceHosts would lack the host that it dials"},
+		"no permission":   {direct, "configSourceHosts: [dc.example, old.example]", "it has no credential, and spec.allowUnauthenticated would be off"},
+		"an unused host":  {direct, "allowUnauthenticated: true, configSourceHosts: [dc.example]", ""},
 		"an agent":        {response.Peer{Protocol: "agent", Authority: "dc.example", IsAuthenticated: true}, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
-			s.must(200, "POST", "/v2/apply", yamlDocument("Cluster", "name: dc", "allowUnauthenticated: true, authorities: [dc.example, old.example]"))
+			s.must(200, "POST", "/v2/apply", yamlDocument("Cluster", "name: dc", "allowUnauthenticated: true, configSourceHosts: [dc.example, old.example]"))
 			connection := s.tracker.Connect(keyOf("cluster/dc"), test.client)
 			deletion := s.must(200, "DELETE", "/v2/clusters/dc?dryRun=true", "")
 			diff(t, "whether a deletion needs confirmation", test.client == direct, strings.Contains(deletion.body, cutOff+"its cluster would be deleted"))
@@ -354,10 +354,10 @@ func TestMoveKeepsClients(t *testing.T) {
 		return yamlDocument("Service", "name: catalog, group: prod, project: "+project, "labels: {app: catalog}, port: 80, targetPort: 80, protocol: HTTP, "+fields)
 	}
 	const set = "?set=s&prune=true"
-	const exposed = "clients: [frontend], externalSupport: true, externalName: "
+	exposed := func(host string) string { return "clients: [frontend], expose: {hosts: [" + host + "]}" }
 	out.apply(s, "the cluster", "", yamlDocument("Cluster", "name: c", "gateways: [{name: in, role: ingress, addresses: [192.0.2.9]}]"))
-	out.apply(s, "the start", set, group("web", "frontend, catalog"), catalog("web", exposed+"shop.example"))
-	out.apply(s, "a mistyped externalName", "?dryRun=true", catalog("web", exposed+"shop.exmaple"))
+	out.apply(s, "the start", set, group("web", "frontend, catalog"), catalog("web", exposed("shop.example")))
+	out.apply(s, "a mistyped host", "?dryRun=true", catalog("web", exposed("shop.exmaple")))
 	before := s.must(200, "GET", "/v2/clusters/c/bundle", "").header.Get("ETag")
 
 	for _, clients := range []string{"frontend", "", "{name: frontend, project: web, group: prod, serviceAccount: other}", "{name: frontend, project: web, group: prod}"} {
@@ -365,7 +365,7 @@ func TestMoveKeepsClients(t *testing.T) {
 	}
 	s.must(200, "POST", "/v2/apply"+set, s.must(200, "GET", "/v2/export?at=2&path=project/web", "").body)
 	diff(t, "the bundle after the undo", before, s.must(200, "GET", "/v2/clusters/c/bundle", "").header.Get("ETag"))
-	out.apply(s, "a move together with the client", set, group("goods", "frontend, catalog"), catalog("goods", exposed+"shop.example"))
+	out.apply(s, "a move together with the client", set, group("goods", "frontend, catalog"), catalog("goods", exposed("shop.example")))
 	s.must(200, "GET", "/v2/diff?from=24h", "")
 	golden.Check(t, "testdata/move.txt", out.String())
 }

@@ -154,7 +154,7 @@ func randomIntents(t *testing.T, roll fleettest.Dice, project string) (out []*in
 	}
 	if project != "bank" {
 		known, own := fleettest.KeyPair(), fleettest.NewKeyPair(1)
-		pairs = append(pairs, known.ServiceCertificate, own.ServiceCertificate, known.ServicePrivateKey, own.ServicePrivateKey,
+		pairs = append(pairs, known.ServerCertificate, own.ServerCertificate, known.ServerPrivateKey, own.ServerPrivateKey,
 			`"port":81,`, `"port":181,`, `"port":82,`, `"port":182,`, `"port":90,`, `"port":190,`, "203.0.113.1", "203.0.113.2", "ffff::1", "ffff::2")
 	}
 	rename := strings.NewReplacer(pairs...).Replace

@@ -75,7 +75,8 @@ func (s *server) countKinds(cluster string) map[string]int {
 func TestServiceSizeLimit(t *testing.T) {
 	s := start(t)
 	withPorts := func(n int, entries string) string {
-		return putChainService(chainService, entries+`,"ports":[`+repeat(n-1, func(i int) string { return fmt.Sprintf(`{"port":%d,"protocol":"HTTP"}`, 1000+i) })+`]`)
+		ports := repeat(n, func(i int) string { return fmt.Sprintf(`{"port":%d,"protocol":"HTTP"}`, 1000+i) })
+		return bodyAt(chainService, `"app":"server","labels":{"app":"stock"},"ports":[`+ports+`]`+entries)
 	}
 	rule := func(matches int) string {
 		return `,"routes":[{"name":"r","timeout":"1s","match":[` + repeat(matches, func(i int) string { return fmt.Sprintf(`{"path":{"exact":"/%d"}}`, i) }) + `]}]`
@@ -145,7 +146,7 @@ func TestRevocationInLargeRegions(t *testing.T) {
 	s := start(t)
 	s.delivery.BuildTimeout = time.Hour // the race detector makes the first build slow
 	service := func(clients int) string {
-		return putChainService(chainService, `,"scope":"region","peers":"deny"`+chainClients(clients, 0))
+		return putChainService(chainService, `,"scope":"region","callsBetweenReplicas":"deny"`+chainClients(clients, 0))
 	}
 	s.transact(200, "", chainClusters("shop", 0, 340), placeChainApps("shop", "shop"), service(3))
 	want := s.countKinds("shop-7")

@@ -44,7 +44,7 @@ func serviceSpec(name, port, more string) string {
 
 const (
 	httpPort   = `"port":8080,"protocol":"HTTP"`
-	tcpPort    = `"port":5432,"protocol":"TCP","externalSupport":true`
+	tcpPort    = `"port":5432,"protocol":"TCP","expose":{}`
 	webClient  = `"app":"web","labels":{"app":"web"}`
 	webClients = `,"clients":[{"name":"web",` + webClient + `}]`
 )
@@ -82,16 +82,16 @@ func refusedField(p, field string) any {
 func TestExternalNameBelongsToOneProject(t *testing.T) {
 	n := startNeighbors(t)
 	ours, theirs := intentOf("bank", "services/pay"), intentOf("games", "services/pay")
-	secure := serviceSpec("pay", httpPort, `,"externalSupport":true,"externalName":"api.pay.mall.example","external":{"externalCerts":{"credentialName":"bank"}}`)
+	secure := serviceSpec("pay", httpPort, `,"expose":{"hosts":["api.pay.mall.example"],"tls":{"credentialName":"bank"}}`)
 	plain := func(name string) string {
-		return serviceSpec("pay", httpPort, `,"externalSupport":true,"externalName":"`+name+`"`)
+		return serviceSpec("pay", httpPort, `,"expose":{"hosts":["`+name+`"]}`)
 	}
 	for _, name := range []string{"api.pay.mall.example", "*.pay.mall.example", "*.mall.example"} {
 		n.bank.put(201, ours, "", secure)
-		diff(t, name, refusedField(theirs, "spec.externalName"), n.games.put(409, theirs, "", plain(name)).problem(t))
+		diff(t, name, refusedField(theirs, "spec.expose.hosts"), n.games.put(409, theirs, "", plain(name)).problem(t))
 		n.bank.must(200, "DELETE", ours, "")
 		n.games.put(201, theirs, "", plain(name))
-		diff(t, "after "+name, refusedField(ours, "spec.externalName"), n.bank.put(409, ours, "", secure).problem(t))
+		diff(t, "after "+name, refusedField(ours, "spec.expose.hosts"), n.bank.put(409, ours, "", secure).problem(t))
 		n.games.must(200, "DELETE", theirs, "")
 	}
 	n.bank.put(201, ours, "", secure)
@@ -104,7 +104,7 @@ func TestExternalNameBelongsToOneProject(t *testing.T) {
 // service.
 func TestIndirectConflictHidesOtherProject(t *testing.T) {
 	n := startNeighbors(t)
-	exposed := serviceSpec("pay", httpPort, `,"externalSupport":true,"externalName":"pay.mall.example"`)
+	exposed := serviceSpec("pay", httpPort, `,"expose":{"hosts":["pay.mall.example"]}`)
 	n.bank.put(201, intentOf("bank", "services/pay"), "", exposed)
 	n.games.put(200, mainGroup("games"), "", `"namespace":"games"`)
 	n.games.put(201, intentOf("games", "services/pay"), "", exposed)
@@ -114,7 +114,7 @@ func TestIndirectConflictHidesOtherProject(t *testing.T) {
 	diff(t, "for the tenant", conflict("this change conflicts with an intent that you lack permission to read; revise the change, or ask an admin"),
 		n.games.put(409, mainGroup("games"), "", placed).problem(t))
 	diff(t, "for an admin", conflict("with this change, service games/main/pay: the object conflicts with another intent: "+
-		`/spec/externalName "pay.mall.example" is already claimed on the http port of the ingress gateways in cluster acme/mall by service bank/main/pay: choose another externalName`),
+		`/spec/expose/hosts "pay.mall.example" is already claimed on the http port of the ingress gateways in cluster acme/mall by service bank/main/pay: choose another host`),
 		n.root.put(409, mainGroup("games"), "", placed).problem(t))
 }
 
@@ -122,7 +122,7 @@ func TestIndirectConflictHidesOtherProject(t *testing.T) {
 func TestRolloutKeepsItsNames(t *testing.T) {
 	n := startNeighbors(t)
 	service := serviceSpec("db", tcpPort, `,"globalName":"db.mall.example"`)
-	const outside = `"app":"web","externalServiceName":"sql.mall.example","port":3306,"protocol":"TCP"`
+	const outside = `"app":"web","host":"sql.mall.example","port":3306,"protocol":"TCP"`
 	theirs, theirExternalService := intentOf("games", "services/db"), intentOf("games", "external-services/sql")
 	waves := withStrategy(`{"waves":[{"percent":100}]}`)
 	n.games.put(201, theirExternalService, "", outside) // both projects then use this host's address

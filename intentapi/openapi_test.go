@@ -297,8 +297,8 @@ func TestOpenAPIExamples(t *testing.T) {
 	if r := send("POST", "Invitation", "/v2/members"); r.status != http.StatusConflict { // no node is waiting at the address
 		t.Errorf("example Invitation: status %d: %s", r.status, r.body)
 	}
-	if r := send("PUT", "AgentAuthority", "/v2/agent-authority"); r.status != http.StatusUnprocessableEntity { // the example contains only the start of the PEM data
-		t.Errorf("example AgentAuthority: status %d: %s", r.status, r.body)
+	if r := send("PUT", "AgentCA", "/v2/agent-ca"); r.status != http.StatusUnprocessableEntity { // the example contains only the start of the PEM data
+		t.Errorf("example AgentCA: status %d: %s", r.status, r.body)
 	}
 	if r := send("PUT", "LogLevel", "/v2/log-level"); r.status != http.StatusOK {
 		t.Errorf("example LogLevel: status %d: %s", r.status, r.body)

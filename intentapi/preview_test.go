@@ -26,7 +26,7 @@ func TestDryRun(t *testing.T) {
 	}
 	s.must(200, "POST", "/v2/clusters/acme~edge-3/bundle?dryRun=true", `{"spec":{}}`)
 	s.must(200, "POST", "/v2/delete?dryRun=true", namesDocument("rule/shop/production/basket/web/read"))
-	s.must(422, "PUT", servicePath+"?dryRun=true", strings.Replace(serviceBody, "8080", "0", 1))
+	s.must(422, "PUT", servicePath+"?dryRun=true", strings.Replace(serviceBody, "8080", "70000", 1))
 	s.must(412, "PUT", servicePath+"?dryRun=true", serviceBody, "If-None-Match: *")
 	s.must(400, "PUT", servicePath+"?dryrun=true", serviceBody)
 	s.must(400, "PUT", servicePath+"?dryRun=yes", serviceBody)

@@ -51,8 +51,8 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	note("a key in the certificate's place", 422, "PUT", servicePath, exposedDocument(key1, key1))
 	note("a key that is cut", 422, "PUT", servicePath, exposedDocument(cert1, key1[:len(key1)-8]))
 	note("a key that is PEM and not base64", 422, "PUT", servicePath, exposedDocument(cert1, strings.ReplaceAll(decode(t, key1), "\n", `\n`)))
-	note("a key of the wrong type", 400, "PUT", servicePath, strings.Replace(exposedDocument(cert1, key1), `"servicePrivateKey":"`+key1+`"`, `"servicePrivateKey":["`+key1+`"]`, 1))
-	note("a key in an unknown field", 400, "PUT", servicePath, strings.Replace(exposedDocument(cert1, key1), `"servicePrivateKey"`, `"privateKey"`, 1))
+	note("a key of the wrong type", 400, "PUT", servicePath, strings.Replace(exposedDocument(cert1, key1), `"serverPrivateKey":"`+key1+`"`, `"serverPrivateKey":["`+key1+`"]`, 1))
+	note("a key in an unknown field", 400, "PUT", servicePath, strings.Replace(exposedDocument(cert1, key1), `"serverPrivateKey"`, `"privateKey"`, 1))
 	note("cluster", 200, "GET", acmePrefix+"edge-1", "")
 	note("the objects of the project", 200, "GET", "/v2/clusters/acme~edge-1/bundle?project=shop", "")
 	note("fleet", 200, "GET", "/v2/status", "")
@@ -168,7 +168,7 @@ func TestFingerprintKeepsKey(t *testing.T) {
 		path, body string
 	}{
 		{200, servicePath, exposedDocument(certificate, key)},
-		{201, externalServicesPath + "/bank", `{"metadata":{"name":"bank"},"spec":{"app":"basket","externalServiceName":"bank.example","port":8080,"protocol":"HTTP","egressGateway":true,
+		{201, externalServicesPath + "/bank", `{"metadata":{"name":"bank"},"spec":{"app":"basket","host":"bank.example","port":8080,"protocol":"HTTP","egressGateway":true,
 			"tls":{"mode":"MUTUAL","clientCertificate":"` + certificate + `","clientPrivateKey":"` + key + `","caCertificate":"` + certificate + `"}}}`},
 	} {
 		path := c.path
@@ -216,7 +216,7 @@ func exposedDocument(certificate, key string) string {
 }
 
 func exposure(certificate, key string) string {
-	return `"externalSupport":true,"externalName":"basket.example","external":{"externalCerts":{"serviceCertificate":"` + certificate + `","servicePrivateKey":"` + key + `"}}`
+	return `"expose":{"hosts":["basket.example"],"tls":{"serverCertificate":"` + certificate + `","serverPrivateKey":"` + key + `"}}`
 }
 
 // keyPair returns a new certificate and its key, encoded as in intents, and a PEM line that appears only in the
@@ -272,7 +272,7 @@ func TestStoredDocumentHidesPrivateKey(t *testing.T) {
 	for range 3 {
 		search("an event", next(t, events).Data, true)
 	}
-	diff(t, "the stored key", key1, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
+	diff(t, "the stored key", key1, s.store.State().Get(servicePath).ServiceSpec().Expose.TLS.ServerPrivateKey)
 
 	for _, url := range []string{
 		servicePath, "/v2/services", "/v2/export", "/v2/history", clientPath + "/history", "/v2/diff?from=" + before, "/v2/diff?from=" + written,

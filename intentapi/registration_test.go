@@ -84,7 +84,7 @@ func TestDisallowedFieldsAreIgnored(t *testing.T) {
 		`"trustDomain":"bank.example"`:           {"trustDomain"},
 		`"clusterDomain":"k8s.local"`:            {"clusterDomain"},
 		`"dns":{}`:                               {"dns"},
-		`"authorities":["hub.example"]`:          {"authorities"},
+		`"configSourceHosts":["hub.example"]`:    {"configSourceHosts"},
 		`"dataPlane":"ambient","delivery":"xds"`: {"dataPlane", "delivery"},
 		`"istio":{"version":"1.10.0"}`:           {"istio.version"},
 		`"istio":{"rootNamespace":"shop"}`:       {"istio.rootNamespace"},
@@ -248,11 +248,11 @@ func TestRegistrationKeepsOmittedFields(t *testing.T) {
 	const (
 		stored = `{"metadata":{"description":"d","labels":{"tier":"edge"}},"spec":{"network":"n1","zone":"z","delivery":"xds",
 			"trustDomain":"cluster.local","reportFailedCalls":false,
-			"authorities":["edge-1.example"],"allowUnauthenticated":true,"istio":{"version":"1.31.0"},` + edge1Gateways + `}}`
+			"configSourceHosts":["edge-1.example"],"allowUnauthenticated":true,"istio":{"version":"1.31.0"},` + edge1Gateways + `}}`
 		fields = `"spec":{"region":"eu","zone":null,"istio":{"revision":"canary"}}}`
 	)
 	c := startRegistrations(t)
-	c.allow(200, `"fields":["region","zone","gateways","authorities"]`)
+	c.allow(200, `"fields":["region","zone","gateways","configSourceHosts"]`)
 	content := func() map[string]any {
 		record := asMap(c.record())
 		metadata := asMap(record["metadata"])

@@ -71,11 +71,11 @@ func TestSecrets(t *testing.T) {
 	key := "c2VjcmV0LWtleQ=="
 	in := *s.store.State().Get(servicePath)
 	spec := *in.ServiceSpec()
-	spec.External = &v1.External{ExternalCerts: &v1.Certificates{ServiceCertificate: "c", ServicePrivateKey: key}}
+	spec.Expose = &v1.Expose{TLS: &v1.Certificates{ServerCertificate: "c", ServerPrivateKey: key}}
 	in.Spec = &spec
 	externalServiceKey := intent.Path(groupPath + "/external-services/pay")
 	out := intent.Object{Path: externalServiceKey, Metadata: intent.Metadata{Name: "pay"}, Spec: &v1.ExternalServiceSpec{
-		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &v1.ExternalServiceTLS{ClientPrivateKey: key},
+		App: "basket", Host: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &v1.ExternalServiceTLS{ClientPrivateKey: key},
 	}}
 	_, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{
 		{Method: intent.Put, Path: servicePath, Object: &in}, {Method: intent.Create, Path: externalServiceKey, Object: &out},

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
 func TestRollback(t *testing.T) {
@@ -41,12 +42,12 @@ func TestRollbackValidatesAgain(t *testing.T) {
 	s.fleet()
 	old := *s.store.State().Get(servicePath)
 	spec := *old.ServiceSpec()
-	spec.Port = 0 // as if an earlier release had accepted it
+	spec.Ports = []v1.ServicePort{{Protocol: "HTTP"}} // as if an earlier release had accepted it
 	old.Spec = &spec
 	s.as("", intent.Op{Method: intent.Put, Path: servicePath, Object: &old})
 	s.must(200, "PATCH", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
 	diff(t, "illegal by now", problemJSON(422, `the service is invalid`,
-		"", objectName(servicePath)+"#/spec/port: must be from 1 to 65535, but is 0"),
+		"", objectName(servicePath)+"#/spec/ports/0/port: must be from 1 to 65535, but is 0"),
 		s.must(422, "POST", servicePath+"/rollback", `{"to":"8"}`).problem(t))
 
 	s.must(201, "PUT", servicesPath+"/cart", `{"spec":{"app":"basket","labels":{"app":"cart"},"serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
@@ -77,7 +78,7 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 			t.Errorf("a response has a key, or no fingerprint: %s", a)
 		}
 	}
-	diff(t, "the key", key1, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
+	diff(t, "the key", key1, s.store.State().Get(servicePath).ServiceSpec().Expose.TLS.ServerPrivateKey)
 }
 
 // TestRestoreGroup rolls a group back and forth between revisions at which a service was open, closed and

@@ -70,7 +70,7 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 	case *v1.RouteSpec:
 		b.addRoute(spec)
 	case *v1.ExternalServiceSpec:
-		b.add("Host", spec.ExternalServiceName)
+		b.add("Host", spec.Host)
 		b.add("Port", describePort(spec.Port, spec.Protocol))
 		b.add("App", spec.App)
 		b.add("Clusters", b.describeClusters(b.State.ExternalServiceClusters(o))...)
@@ -268,7 +268,7 @@ func (b *rowBuilder) addProject(o *intent.Object) {
 	}
 	clusters := grants.Clusters
 	if s := grants.ClusterSelector; s != nil {
-		clusters = append(slices.Clone(clusters), "clusters with "+strings.Join(describeLabels(s.MatchLabels), ","))
+		clusters = append(slices.Clone(clusters), "clusters with "+strings.Join(describeLabels(s), ","))
 	}
 	b.add("Groups", b.count(intent.KindGroup, o.Path))
 	b.add("Services", b.count(intent.KindService, o.Path))
@@ -293,7 +293,7 @@ func (b *rowBuilder) addCluster(o *intent.Object, spec *v1.ClusterSpec) {
 	b.addWide("Zone", spec.Zone)
 	b.addWide("Network", spec.NetworkName())
 	b.addWide("Gateways", gateways...)
-	b.addWide("Authorities", spec.Authorities...)
+	b.addWide("Config source hosts", spec.ConfigSourceHosts...)
 	if b.Present == nil {
 		b.addVersions(o.Path)
 		b.addWide("Message", message)

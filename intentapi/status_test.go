@@ -484,7 +484,7 @@ func TestSecretBesideXDS(t *testing.T) {
 	s.fleet()
 	certificate, _, _ := keyPair(t)
 	s.must(200, "PUT", edge1URL+"?confirm=true", `{"spec":{"delivery":"xds"}}`)
-	s.must(201, "PUT", externalServicesPath+"/pay", `{"spec":{"app":"basket","labels":{"app":"basket"},"externalServiceName":"pay.example.com",
+	s.must(201, "PUT", externalServicesPath+"/pay", `{"spec":{"app":"basket","labels":{"app":"basket"},"host":"pay.example.com",
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)
 	_, on := s.kinds(externalServicesPath + "/pay")
 	diff(t, "sync", parse(t, `{"state":"Offline","reason":"NeverSeen","message":"Secret: delivered in the cluster's bundle, but the installer has not reported"}`), on["sync"])

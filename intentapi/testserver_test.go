@@ -385,4 +385,4 @@ var changedServiceBody = strings.Replace(serviceBody, `"port":8080`, `"port":808
 
 // peerWarning is returned by the write that first enforces the clients of serviceBody.
 const peerWarning = "service basket: the service's pods can't call each other, because the service account of app basket is unknown. " +
-	"If they need to, use a dedicated service account for the app. Otherwise set peers: deny"
+	"If they need to, use a dedicated service account for the app. Otherwise set callsBetweenReplicas: deny"

@@ -36,7 +36,7 @@ func TestTraffic(t *testing.T) {
 			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes through an east-west gateway"],
 			 "outcomes":[{"clusters":["acme/edge-2"],"verdict":"unknown","cause":"DependsOnRequest","message":"GET /basket/* is allowed","decidedBy":"`+clientPath+`","fix":"Specify a method and a path."}],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],
-			 "routes":[{"shares":[{"weight":100,"clusters":[["acme/edge-1"]],"tls":"MUTUAL"}]}]}]}]}`)
+			 "routes":[{"shares":[{"weight":100,"clusters":[["acme/edge-1"]],"tls":"ISTIO_MUTUAL"}]}]}]}]}`)
 	for _, query := range []string{"", "?path=" + adapterGroup, "?path=/v2/projects/", "?path=" + groupPath, "?path=" + adapterService, "?path=" + servicePath, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
 		diff(t, "GET /v2/traffic"+query, want, s.must(200, "GET", "/v2/traffic"+query, "").decoded(t))
 	}

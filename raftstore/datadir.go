@@ -9,11 +9,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/meshwright/meshwright/internal/state"
-
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/raftstore/archive"
@@ -70,9 +67,6 @@ const encryptionKeyName = "EncryptedBy"
 
 // openFiles verifies the snapshots, and rewrites the directory if necessary.
 func (d *dataDir) openFiles(dir string, log *slog.Logger) (isRewritten bool, err error) {
-	if err := d.checkFormat(dir); err != nil {
-		return false, err
-	}
 	d.bolt.Cipher = d.keys
 	keyID, err := getValue(d.bolt, encryptionKeyName)
 	if err != nil {
@@ -98,23 +92,6 @@ func (d *dataDir) openFiles(dir string, log *slog.Logger) (isRewritten bool, err
 	}
 	log.Info("re-encrypting the data directory with a different key", "dir", dir, "key", current)
 	return true, d.rotateKey(dir, current)
-}
-
-// checkFormat rejects a data directory that was created with an unsupported earlier format, and records the
-// format in a new directory. It runs before Raft appends to the log, so that the earlier release can still read
-// the directory.
-func (d *dataDir) checkFormat(dir string) error {
-	format, err1 := getValue(d.bolt, logstore.FormatKey)
-	node, err2 := getValue(d.bolt, logstore.NodeIDKey)
-	switch err := errors.Join(err1, err2); {
-	case err != nil:
-		return err
-	case node == "":
-		return d.bolt.Set([]byte(logstore.FormatKey), []byte{byte(state.OldestFormat)})
-	case format == "" || intent.Format(format[0]) < state.OldestFormat:
-		return fmt.Errorf("%s: %w", filepath.Join(dir, logstore.FileName), state.ErrEarlierFormat)
-	}
-	return nil
 }
 
 // rotateKey re-encrypts everything with the current key. It copies the log into a new file, because the old

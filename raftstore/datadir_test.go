@@ -13,7 +13,6 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/rules"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore/archive"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -35,8 +34,7 @@ func setNodeID(t *testing.T, dir, id string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	formatErr := log.Set([]byte(logstore.FormatKey), []byte{byte(state.OldestFormat)})
-	if err := errors.Join(formatErr, log.Set([]byte(logstore.NodeIDKey), []byte(id)), log.Close()); err != nil {
+	if err := errors.Join(log.Set([]byte(logstore.NodeIDKey), []byte(id)), log.Close()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -124,31 +122,6 @@ func TestUnfinishedBootstrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustPropose(t, mustBeReady(t, c), cluster("a"))
-}
-
-// TestRefuseEarlierFormat opens data directories with a missing or earlier format version. Their logs must not
-// grow, because the earlier release must still be able to read them for an export.
-func TestRefuseEarlierFormat(t *testing.T) {
-	for _, format := range [][]byte{nil, {byte(state.OldestFormat - 1)}} {
-		c := testConfig(t.TempDir())
-		s := mustBeReady(t, c)
-		if err := s.bolt.Set([]byte(logstore.FormatKey), format); err != nil {
-			t.Fatal(err)
-		}
-		mustClose(t, s)
-		before := s.raft.LastIndex()
-		if _, err := Open(c); !errors.Is(err, state.ErrEarlierFormat) {
-			t.Errorf("format %v: error %v, want the advice to export and apply", format, err)
-		}
-		log, err := logstore.Open(c.Dir)
-		if err != nil {
-			t.Fatal(err)
-		}
-		after, err := log.LastIndex()
-		if err := errors.Join(err, log.Close()); err != nil || after != before {
-			t.Errorf("format %v: the log ends at entry %d, want %d: %v", format, after, before, err)
-		}
-	}
 }
 
 func TestRemoveUnfinishedSnapshot(t *testing.T) {

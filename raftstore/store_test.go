@@ -146,7 +146,7 @@ func useSuffix(t *testing.T, s *Store) {
 	}
 	mustPropose(t, s, rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		op(group, &intent.GroupSpec{Namespace: "shop"}),
-		op(group+"/services/i", &v1.ServiceSpec{App: "web", Labels: map[string]string{"app": "web"}, ServiceName: "web", Port: 80, Protocol: "HTTP"}),
+		op(group+"/services/i", &v1.ServiceSpec{App: "web", Labels: map[string]string{"app": "web"}, ServiceName: "web", Ports: []v1.ServicePort{{Port: 80, Protocol: "HTTP"}}}),
 	}})
 }
 

@@ -19,7 +19,7 @@ var (
 	errNoSnapshot     = status.Error(codes.Unavailable, "this hub has no configuration for the cluster yet: try another hub")
 	errNodeFull       = status.Error(codes.ResourceExhausted, "this node has reached its stream limit: try another node")
 	errUnknownCluster = status.Error(codes.NotFound,
-		"no cluster is registered for this client: add the host name that the client dials to the cluster's authorities, or register the cluster named in its credential")
+		"no cluster is registered for this client: add the host name that the client dials to the cluster's configSourceHosts, or register the cluster named in its credential")
 	errClusterFull       = status.Error(codes.ResourceExhausted, "the cluster has reached its stream limit")
 	errClusterDeleted    = status.Error(codes.NotFound, "the cluster is no longer registered")
 	errShutOut           = status.Error(codes.Unauthenticated, "the cluster is quarantined or retired, and its credentials are revoked")

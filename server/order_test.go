@@ -277,7 +277,7 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	m := newMemoryStore()
 	for i, cluster := range []string{"a", "b"} {
 		m.apply(t, fleettest.PutOp(t, clusterPath(cluster), &v1.ClusterSpec{
-			Network: &cluster, Authorities: []string{cluster + ".example"},
+			Network: &cluster, ConfigSourceHosts: []string{cluster + ".example"},
 			Gateways: []v1.Gateway{{Name: "eastwestgateway", Role: v1.EastWest, Addresses: []string{fmt.Sprintf("198.51.100.%d", i)}}},
 		}))
 	}
@@ -289,7 +289,7 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	}
 	m.apply(t, group("g", "shop", "server", "a"), group("front", "front", "web", "a"))
 	in := shopGroup + "/services/srv"
-	m.apply(t, fleettest.PutOp(t, in, &v1.ServiceSpec{App: "server", Labels: map[string]string{"app": "srv"}, ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
+	m.apply(t, fleettest.PutOp(t, in, &v1.ServiceSpec{App: "server", Labels: map[string]string{"app": "srv"}, ServiceName: "srv", Ports: []v1.ServicePort{{Port: 80, Protocol: "HTTP", TargetPort: 8000}}}),
 		fleettest.PutOp(t, in+"/clients/web", &intent.ClientSpec{App: "web", Labels: map[string]string{"app": "web"}, Namespaces: []string{}, CIDRs: []string{}, Group: &intent.GroupRef{Project: "p", Group: "front"}}))
 	h := startServer(t, m, func(c *Config) { c.SubscribeTimeout, c.RemovalDelay = time.Hour, time.Millisecond })
 

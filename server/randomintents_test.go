@@ -159,7 +159,7 @@ func (r *randomIntents) group() intent.Path {
 func (r *randomIntents) cluster(i int) []intent.Op {
 	name := fleetClusters[i]
 	spec := &v1.ClusterSpec{
-		Network: &name, Region: r.one("eu", "us"), Zone: name, Authorities: []string{name + ".example"},
+		Network: &name, Region: r.one("eu", "us"), Zone: name, ConfigSourceHosts: []string{name + ".example"},
 		Delivery: v1.Delivery(r.one("both", "both", "both", "xds", "bundle")),
 	}
 	east := v1.Gateway{
@@ -205,11 +205,13 @@ func (r *randomIntents) service(group, in intent.Path) *v1.ServiceSpec {
 	service := group.Name() + in.Name()
 	spec := &v1.ServiceSpec{
 		App: "server", Labels: map[string]string{"app": r.one(service, service, service+"x")}, ServiceName: r.one(service, service, service+"x", "shared"),
-		Port: pick(r.random, []int{80, 80, 8080}), Protocol: v1.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000,
+		Ports: []v1.ServicePort{
+			{Port: pick(r.random, []int{80, 80, 8080}), Protocol: v1.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000},
+		},
 		Authorization: r.one("clients", "open"),
 	}
 	if r.odds(40) {
-		spec.Ports = []v1.ServicePort{{Port: pick(r.random, []int{81, 82}), Protocol: v1.Protocol(r.one("HTTP", "TCP")), TargetPort: 8001}}
+		spec.Ports = append(spec.Ports, v1.ServicePort{Port: pick(r.random, []int{81, 82}), Protocol: v1.Protocol(r.one("HTTP", "TCP")), TargetPort: 8001})
 	}
 	switch r.random.IntN(4) {
 	case 0:
@@ -220,7 +222,7 @@ func (r *randomIntents) service(group, in intent.Path) *v1.ServiceSpec {
 		}
 	}
 	if r.odds(30) {
-		spec.ExternalSupport, spec.ExternalName = true, service+r.one("1", "2")+".example.com"
+		spec.Expose = &v1.Expose{Hosts: []string{service + r.one("1", "2") + ".example.com"}}
 	}
 	if r.odds(40) {
 		mode := r.one("local-first", "none", "weighted")
@@ -232,13 +234,13 @@ func (r *randomIntents) service(group, in intent.Path) *v1.ServiceSpec {
 	spec.Scope = v1.Scope(r.one("", "fleet", "fleet", "region"))
 	switch r.random.IntN(12) {
 	case 0:
-		spec.ServiceMesh, spec.ServiceName = "none", "without-mesh"
+		spec.Mesh, spec.ServiceName = v1.MeshNone, "without-mesh"
 	case 1:
 		spec.Headless = true
 	case 2:
-		spec.Management = &v1.Management{SidecarProxy: "no"}
+		spec.Mesh = v1.MeshNoProxy
 	case 3:
-		spec.Management = &v1.Management{SidecarProxy: "yes", TLSType: r.one("SIMPLE", "NONE")}
+		spec.TLSMode = v1.TLSMode(r.one("SIMPLE", "DISABLE"))
 	}
 	return spec
 }
@@ -292,11 +294,11 @@ func (r *randomIntents) rule(in intent.Path) *v1.RouteSpec {
 
 func (r *randomIntents) external() *v1.ExternalServiceSpec {
 	spec := &v1.ExternalServiceSpec{
-		App: r.one("web", "server"), Labels: map[string]string{"app": r.one("web", "server")}, ExternalServiceName: r.one("one.example.net", "two.example.net"),
+		App: r.one("web", "server"), Labels: map[string]string{"app": r.one("web", "server")}, Host: r.one("one.example.net", "two.example.net"),
 		Port: pick(r.random, []int{80, 443, 8443}), Protocol: v1.Protocol(r.one("HTTP", "HTTP", "TLS")), EgressGateway: r.odds(50),
 	}
 	if spec.Protocol == "HTTP" && r.odds(60) {
-		spec.TLS = &v1.ExternalServiceTLS{Mode: r.one("SIMPLE", "MUTUAL", "NONE")}
+		spec.TLS = &v1.ExternalServiceTLS{Mode: v1.OriginationMode(r.one("SIMPLE", "MUTUAL", "NONE"))}
 		if spec.TLS.Mode == "MUTUAL" {
 			spec.TLS.CredentialName = "theirs"
 		}

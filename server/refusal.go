@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-const unknownHostReason = "an istiod has dialed this host, which belongs to no cluster: add the host to spec.authorities of its cluster"
+const unknownHostReason = "an istiod has dialed this host, which belongs to no cluster: add the host to spec.configSourceHosts of its cluster"
 
 // recordRefusal adds a refused stream to the status of the cluster that the client claims to belong to.
 func (s *Server) recordRefusal(c client, err error) {

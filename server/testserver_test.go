@@ -87,7 +87,7 @@ func cluster(t testing.TB, name string, authorities ...string) intent.Op {
 	if authorities == nil {
 		authorities = []string{name + ".example"}
 	}
-	return fleettest.PutOp(t, clusterPath(name), &v1.ClusterSpec{Authorities: authorities})
+	return fleettest.PutOp(t, clusterPath(name), &v1.ClusterSpec{ConfigSourceHosts: authorities})
 }
 
 func resourcePath(name string) intent.Path {

@@ -32,7 +32,7 @@ import (
 // openCluster returns an operation that registers a cluster that allows unauthenticated clients.
 func openCluster(t *testing.T, name string) intent.Op {
 	t.Helper()
-	return fleettest.PutOp(t, clusterPath(name), &v1.ClusterSpec{Authorities: []string{name + ".example"}, AllowUnauthenticated: true})
+	return fleettest.PutOp(t, clusterPath(name), &v1.ClusterSpec{ConfigSourceHosts: []string{name + ".example"}, AllowUnauthenticated: true})
 }
 
 // putToken stores a join token for cluster. The token is unused if usedBy is "".

@@ -341,7 +341,7 @@ func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	group := fleettest.GroupPath(0)
 	host := func(port int) *v1.ExternalServiceSpec {
-		return &v1.ExternalServiceSpec{App: "server", ExternalServiceName: "a.example", Port: port, Protocol: "HTTP", TLS: &v1.ExternalServiceTLS{}}
+		return &v1.ExternalServiceSpec{App: "server", Host: "a.example", Port: port, Protocol: "HTTP", TLS: &v1.ExternalServiceTLS{}}
 	}
 	var ops []intent.Op
 	for i, name := range []intent.Path{"a", "b", "c"} {

@@ -55,7 +55,7 @@ func (o drainingRouteOps) place(servers, clients []int) intent.Op {
 
 func (o drainingRouteOps) service(change ...func(*v1.ServiceSpec)) intent.Op {
 	spec := fleettest.ServiceSpec(0)
-	spec.Port, spec.TargetPort = 80, 8080
+	spec.Ports[0].Port, spec.Ports[0].TargetPort = 80, 8080
 	for _, f := range change {
 		f(spec)
 	}
@@ -246,7 +246,7 @@ func TestRetainedRoutes(t *testing.T) {
 		"a raw policy on both clusters":             {[]intent.Op{o.deny(0, 2), move}, []string{unchanged, moved}, keeps("the instances on c0")},
 		"a raw policy that the former server lacks": {[]intent.Op{move, o.deny(2)}, []string{moved}, breaks("the routes for these callers")},
 		"another port of the pods": {
-			[]intent.Op{o.service(func(s *v1.ServiceSpec) { s.Port, s.TargetPort = 81, 8081 })},
+			[]intent.Op{o.service(func(s *v1.ServiceSpec) { s.Ports[0].Port, s.Ports[0].TargetPort = 81, 8081 })},
 			[]string{"c0 takes [svc0 svc0/v1] from [c1]"},
 			breaks("the routes to port 80"),
 		},
@@ -389,7 +389,7 @@ func (o drainingRouteOps) randomCommand(rt *rapid.T, st *state.State) rules.Comm
 		ops = append(ops, o.service(func(s *v1.ServiceSpec) {
 			s.ServiceName = drawOne(rt, "service", "svc0", "svc0", "svc1")
 			s.GlobalName = drawOne(rt, "name", "", "one.example.com", "svc1.shop.mesh.internal")
-			s.Port, s.TargetPort = rapid.IntRange(80, 81).Draw(rt, "port"), rapid.SampledFrom([]int{8080, 8080, 0}).Draw(rt, "target port")
+			s.Ports[0].Port, s.Ports[0].TargetPort = rapid.IntRange(80, 81).Draw(rt, "port"), rapid.SampledFrom([]int{8080, 8080, 0}).Draw(rt, "target port")
 			s.Scope = v1.Scope(drawOne(rt, "scope", "", "", "fleet", "region"))
 		}))
 	case 6:

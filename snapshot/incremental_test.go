@@ -100,7 +100,7 @@ func TestChangedClusterReachesItsPeers(t *testing.T) {
 		for range 12 {
 			path, model := fleettest.ClusterPath(roll("cluster", clusters+1)), m.State().Get(fleettest.ClusterPath(roll("record", clusters)))
 			spec := fleettest.CopySpec(path, model.ClusterSpec())
-			spec.Authorities = nil
+			spec.ConfigSourceHosts = nil
 			op := fleettest.PutOp(t, path, spec)
 			op.Object.Metadata.Labels = m.State().Get(fleettest.ClusterPath(roll("labels", clusters))).Metadata.Labels
 			if path == fleettest.ClusterPath(clusters) && m.State().Get(path) != nil {

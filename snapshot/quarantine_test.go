@@ -114,7 +114,7 @@ func TestQuarantineReachesSharedName(t *testing.T) {
 		spec, service := fleettest.ClusterSpec(i), fleettest.ServiceSpec(i)
 		spec.DNS = &v1.DNSZone{Provider: "external-dns", Zone: "shop.example"}
 		spec.Gateways = append(spec.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: []string{"203.0.113.1"}})
-		service.ExternalSupport, service.ExternalName, service.External = true, "www.shop.example", &v1.External{PathPrefix: prefix}
+		service.Expose = &v1.Expose{Hosts: []string{"www.shop.example"}, PathPrefix: prefix}
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 		group := fleettest.GroupSpec("shop", i, i)
 		group.Placements[0].Clusters = fleettest.ClusterRefs(i, 2) // use two clusters, because an app that loses its last cluster is rebuilt everywhere
@@ -172,7 +172,7 @@ func TestQuarantineLeavesNames(t *testing.T) {
 		return spec
 	}
 	service := fleettest.ServiceSpec(0)
-	service.ExternalSupport, service.ExternalName = true, "shop.example"
+	service.Expose = &v1.Expose{Hosts: []string{"shop.example"}}
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, place(0, 1, 2)), append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))...)...)
 	if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: fleettest.ClusterPath(3), Types: map[string]intent.Acknowledgment{"t": {Version: "v"}}}}}); err != nil {
 		t.Fatal(err)

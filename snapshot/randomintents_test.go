@@ -58,12 +58,12 @@ func randomRelatedService(t *testing.T, rt *rapid.T, _ *state.State, n int) inte
 		spec.GlobalName = "other.example"
 	}
 	if rapid.Bool().Draw(rt, "shared pods") {
-		spec.Labels, spec.Port = map[string]string{"app": drawOne(rt, "labels", "shared", "other")}, 8080+n
+		spec.Labels, spec.Ports[0].Port = map[string]string{"app": drawOne(rt, "labels", "shared", "other")}, 8080+n
 	}
-	if spec.ExternalName = drawOne(rt, "external name", "", "x.example", "y.example"); spec.ExternalName != "" {
-		spec.ExternalSupport, spec.External = true, &v1.External{PathPrefix: "/" + spec.ServiceName}
+	if host := drawOne(rt, "external name", "", "x.example", "y.example"); host != "" {
+		spec.Expose = &v1.Expose{Hosts: []string{host}, PathPrefix: "/" + spec.ServiceName}
 		if rapid.Bool().Draw(rt, "HTTPS") {
-			spec.External.ExternalCerts = &v1.Certificates{CredentialName: "cert"}
+			spec.Expose.TLS = &v1.Certificates{CredentialName: "cert"}
 		}
 	}
 	return fleettest.PutOp(t, relatedPath(n), spec)
@@ -302,7 +302,7 @@ func randomService(rt *rapid.T, in intent.Path, n int) *v1.ServiceSpec {
 	spec := fleettest.ServiceSpec(n)
 	if rapid.Bool().Draw(rt, "same service") {
 		spec = fleettest.ServiceSpec(0)
-		spec.Ports = []v1.ServicePort{{Port: 9000 + n, Protocol: "TCP"}}
+		spec.Ports = append(spec.Ports, v1.ServicePort{Port: 9000 + n, Protocol: "TCP"})
 		spec.Headless = rapid.Bool().Draw(rt, "headless")
 		setExposure(rt, spec)
 		return spec
@@ -313,12 +313,12 @@ func randomService(rt *rapid.T, in intent.Path, n int) *v1.ServiceSpec {
 	}
 	switch drawOne(rt, "mesh", "", "no sidecar", "none") {
 	case "no sidecar":
-		spec.Management = &v1.Management{SidecarProxy: "no"}
+		spec.Mesh = v1.MeshNoProxy
 	case "none":
-		spec.ServiceMesh = "none"
+		spec.Mesh = v1.MeshNone
 	}
 	if rapid.Bool().Draw(rt, "shared pods") {
-		spec.Labels, spec.Port = drawOne(rt, "labels", map[string]string{"app": "shared"}, nil), 8080+n
+		spec.Labels, spec.Ports[0].Port = drawOne(rt, "labels", map[string]string{"app": "shared"}, nil), 8080+n
 	}
 	spec.Headless = rapid.Bool().Draw(rt, "headless")
 	spec.Scope = v1.Scope(drawOne(rt, "scope", "", "fleet", "region", "label:tier", "label:index"))
@@ -337,10 +337,10 @@ func randomService(rt *rapid.T, in intent.Path, n int) *v1.ServiceSpec {
 func randomExternalService(rt *rapid.T) *v1.ExternalServiceSpec {
 	o := &v1.ExternalServiceSpec{
 		App: drawOne(rt, "calling app", "server", "client"), Labels: map[string]string{"app": drawOne(rt, "calling label", "web", "job")},
-		ExternalServiceName: drawOne(rt, "external host", "a.example", "b.example"),
-		Port:                rapid.SampledFrom([]int{80, 443, 5432}).Draw(rt, "external port"),
-		Protocol:            v1.Protocol(drawOne(rt, "external protocol", "HTTP", "GRPC", "TCP", "TLS")),
-		EgressGateway:       rapid.Bool().Draw(rt, "egress gateway"),
+		Host:          drawOne(rt, "external host", "a.example", "b.example"),
+		Port:          rapid.SampledFrom([]int{80, 443, 5432}).Draw(rt, "external port"),
+		Protocol:      v1.Protocol(drawOne(rt, "external protocol", "HTTP", "GRPC", "TCP", "TLS")),
+		EgressGateway: rapid.Bool().Draw(rt, "egress gateway"),
 	}
 	if rapid.IntRange(0, 3).Draw(rt, "static") == 0 {
 		o.Resolution, o.Endpoints = "STATIC", []string{"192.0.2.77", "2001:db8::77"}
@@ -350,31 +350,35 @@ func randomExternalService(rt *rapid.T) *v1.ExternalServiceSpec {
 	}
 	switch drawOne(rt, "external TLS", "", "none", "simple", "mutual") {
 	case "none":
-		o.TLS = &v1.ExternalServiceTLS{Mode: v1.TLSNone}
+		o.TLS = &v1.ExternalServiceTLS{Mode: v1.OriginateNone}
 	case "simple":
 		o.TLS = &v1.ExternalServiceTLS{}
 	case "mutual":
-		o.TLS = &v1.ExternalServiceTLS{Mode: v1.TLSMutual, CredentialName: "partner"}
+		o.TLS = &v1.ExternalServiceTLS{Mode: v1.OriginateMutual, CredentialName: "partner"}
 	}
 	return o
 }
 
 // setExposure chooses whether and how external clients reach a service.
 func setExposure(rt *rapid.T, in *v1.ServiceSpec) {
-	in.ExternalSupport = drawOne(rt, "external", "yes", "no") == "yes"
-	in.ExternalName = drawOne(rt, "external name", "", "x.example", "y.example")
+	if drawOne(rt, "external", "yes", "no") == "no" {
+		return
+	}
+	in.Expose = &v1.Expose{}
+	if host := drawOne(rt, "external name", "", "x.example", "y.example"); host != "" {
+		in.Expose.Hosts = []string{host}
+	}
 	switch drawOne(rt, "certificates", "none", "named", "given", "mutual") {
 	case "named":
-		in.External = &v1.External{ExternalCerts: &v1.Certificates{CredentialName: "cert"}}
+		in.Expose.TLS = &v1.Certificates{CredentialName: "cert"}
 	case "given":
-		in.External = &v1.External{ExternalCerts: fleettest.KeyPair()}
+		in.Expose.TLS = fleettest.KeyPair()
 	case "mutual":
-		certs := *fleettest.KeyPair()
-		certs.CACertificate = certs.ServiceCertificate
-		in.External = &v1.External{ExternalCerts: &certs}
+		in.Expose.TLS = fleettest.KeyPair()
+		in.Expose.TLS.CACertificate = in.Expose.TLS.ServerCertificate
 	}
-	if prefix := drawOne(rt, "path prefix", "", "/a", "/a/b"); prefix != "" && in.HTTPExposure() != nil {
-		in.External = &v1.External{ExternalCerts: in.Certificates(), PathPrefix: prefix}
+	if prefix := drawOne(rt, "path prefix", "", "/a", "/a/b"); in.HTTPExposure() != nil {
+		in.Expose.PathPrefix = prefix
 	}
 }
 

@@ -133,11 +133,11 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 	tokens := fleettest.ServiceSpec(3)
 	tokens.JWT = []v1.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 	exposed := *tokens
-	exposed.ExternalSupport, exposed.ExternalName = true, "svc3.example.com"
+	exposed.Expose = &v1.Expose{Hosts: []string{"svc3.example.com"}}
 	withoutMesh, headless := fleettest.ServiceSpec(5), fleettest.ServiceSpec(6)
-	withoutMesh.ServiceMesh = "none"
-	headless.Headless, headless.TargetPort = true, 80
-	api := &v1.ExternalServiceSpec{App: "client", ExternalServiceName: "api.example.com", Port: 443, Protocol: "TLS"}
+	withoutMesh.Mesh = v1.MeshNone
+	headless.Headless, headless.Ports[0].TargetPort = true, 80
+	api := &v1.ExternalServiceSpec{App: "client", Host: "api.example.com", Port: 443, Protocol: "TLS"}
 	through := *api
 	through.EgressGateway = true
 	scoped, spread := fleettest.GroupSpec("ns7", 7, 8), fleettest.GroupSpec("ns7", 7, 8)

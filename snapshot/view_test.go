@@ -27,7 +27,7 @@ func TestViewsAreShared(t *testing.T) {
 	}
 	build()
 	service := fleettest.ServiceSpec(0)
-	service.Port++
+	service.Ports[0].Port++
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))
 	if n := build(); n != 3 {
 		t.Errorf("the change was generated %v times, want once for the server, and before and after it for the shops", n)

@@ -67,7 +67,7 @@ func startExample(t *testing.T) *meshwright.Node {
 func putCluster(t *testing.T, h *meshwright.Node, n int, spec string) {
 	t.Helper()
 	h.Put(t, fmt.Sprintf("/v2/clusters/shop-%d", n),
-		fmt.Sprintf("{metadata: {name: shop-%d}, spec: {authorities: [127.0.0.%d], %s}}", n, n+1, spec))
+		fmt.Sprintf("{metadata: {name: shop-%d}, spec: {configSourceHosts: [127.0.0.%d], %s}}", n, n+1, spec))
 }
 
 // placeApps adds apps to the example's group. apps maps each app to its cluster references.

@@ -41,7 +41,7 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 		if i == 7 {
 			e.ReservedPort = reservedPort
 		}
-		f.node.Put(t, "/v2/clusters/"+e.Authority, fmt.Sprintf("{metadata: {name: %s, labels: {simulated: 'yes', ring: '%d'}}, spec: {authorities: [%[1]s]}}", e.Authority, min(i/5, 2)))
+		f.node.Put(t, "/v2/clusters/"+e.Authority, fmt.Sprintf("{metadata: {name: %s, labels: {simulated: 'yes', ring: '%d'}}, spec: {configSourceHosts: [%[1]s]}}", e.Authority, min(i/5, 2)))
 		e.Connect(t)
 		f.xdsClients = append(f.xdsClients, e)
 	}

@@ -55,7 +55,7 @@ func TestIstiodNeedsPermission(t *testing.T) {
 	waiting := istiod.Launch(t, config)
 	wait.ForText(t, wait.Limit, "the cluster record does not set allowUnauthenticated", h.Logs)
 	waiting.Kill() // istiod would give up after 20 seconds
-	h.Run(t, strings.ReplaceAll(testfile.Read(t, exampleFile), "\n  authorities:", "\n  allowUnauthenticated: true\n  authorities:"), "apply", "-f", "-")
+	h.Run(t, strings.ReplaceAll(testfile.Read(t, exampleFile), "\n  configSourceHosts:", "\n  allowUnauthenticated: true\n  configSourceHosts:"), "apply", "-f", "-")
 	waitForBundle(t, h, istiod.Start(t, config), "edge/shop-1")
 }
 

@@ -22,7 +22,7 @@ func TestWeightedCalls(t *testing.T) {
 	third := grpcecho.StartServerAt(t, "three", net.JoinHostPort("127.0.2.3", port))
 
 	h := meshwright.Start(t)
-	h.Put(t, "/v2/clusters/caller", "metadata: {name: caller}\nspec: {network: caller, region: eu, zone: z1, authorities: [127.0.0.2]}")
+	h.Put(t, "/v2/clusters/caller", "metadata: {name: caller}\nspec: {network: caller, region: eu, zone: z1, configSourceHosts: [127.0.0.2]}")
 	for name, place := range map[string]string{"one": "region: eu, zone: z1, gateways: [{name: ew, role: eastwest, addresses: [127.0.2.1, 127.0.2.2]", "three": "region: us, zone: z1, gateways: [{name: ew, role: eastwest, addresses: [127.0.2.3]"} {
 		h.Put(t, "/v2/clusters/"+name, fmt.Sprintf("metadata: {name: %s}\nspec: {%s, ports: {tls: %s}}]}", name, place, port))
 	}

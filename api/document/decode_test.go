@@ -72,8 +72,7 @@ func TestDecodeRefuses(t *testing.T) {
 		group("apps: [a], selector: {matchLabels: {tier: shop}}"):      "/spec/placements/0/selector/matchLabels is not needed: write the labels directly, as in selector: {tier: shop}",
 		"kind: IstioResource, metadata: {name: r}, spec: {cluster: a}": "/spec/cluster is not a known field: did you mean clusters?; /spec/resource is missing",
 
-		external("app: a, host: a.example"):    "/spec/host is not a known field: write one host name in externalServiceName",
-		external("app: a, hosts: [a.example]"): "/spec/hosts is not a known field: write one host name in externalServiceName",
+		external("app: a, hosts: [a.example]"): "/spec/hosts is not a known field: write one host name in host",
 		external("clients: [a]"):               "/spec/clients is not a known field: write the calling app in app, and use one ExternalService for each app",
 		groupSpec("client: [a]"):               "/spec/client is not a known field: did you mean clients?",
 	} {

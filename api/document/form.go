@@ -56,7 +56,7 @@ var Forms = []Form{
 	newForm[v1.Generator](intent.KindGenerator, nameScope),
 	newForm[v1.LogicalCloud](intent.KindLogicalCloud, projectScope, nameScope),
 	newForm[v1.GeneratorResult](intent.KindGeneratorResult, Scope{Field: "generator"}, clusterNameScope),
-	newForm[v1.AgentAuthority](intent.KindAgentCA),
+	newForm[v1.AgentCA](intent.KindAgentCA),
 }
 
 // FormOf returns the form for kind, or nil if kind has no document form.

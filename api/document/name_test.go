@@ -27,7 +27,7 @@ func TestName(t *testing.T) {
 		"/v2/cluster-providers/edge/clusters/shop-1":           "cluster shop-1",
 		"/v2/cluster-providers/acme/clusters/shop-1":           "cluster acme/shop-1",
 		"/v2/rollouts/7":                                       "rollout 7",
-		"/v2/agent-authority":                                  "agentauthority",
+		"/v2/agent-ca":                                         "agentca",
 		"/v2/leases/x":                                         "/v2/leases/x",
 	} {
 		if got := document.Name(path); got != want {

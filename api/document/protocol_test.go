@@ -20,7 +20,7 @@ func TestServiceProtocols(t *testing.T) {
 		{"clients: [{name: c, allow: []}, {name: d, allow: ['* *']}]", "TCP"},
 		{"routes: [{name: r, split: [{weight: 100, cluster: a}]}]", "TCP"},
 		{"trafficPolicy: {loadBalancing: {consistentHash: {useSourceIp: true}}}", "TCP"},
-		{"protocol: HTTP, ports: [{port: 81}]", "HTTP TCP"},
+		{"ports: [{port: 80, protocol: HTTP}, {port: 81}]", "HTTP TCP"},
 		{"protocol: TCP, " + paths, "TCP"},
 		{"clients: [{name: c, allow: [{ports: [80]}], deny: [{when: [{key: source.ip, values: [192.0.2.1]}]}]}]", "TCP"},
 		{paths, forRules},
@@ -29,14 +29,17 @@ func TestServiceProtocols(t *testing.T) {
 		{"routes: [{name: r, timeout: 1s}]", required + "route r has HTTP settings" + remedy},
 		{"jwt: [{issuer: i, jwksUri: 'https://i.example/keys'}]", forSettings},
 		{"perClusterNames: true", forSettings},
-		{"externalSupport: true, external: {pathPrefix: /api}", forSettings},
+		{"expose: {pathPrefix: /api}", forSettings},
 		{"trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: user}}}", forSettings},
 		{"trafficPolicy: {circuitBreaking: {http2MaxRequests: 5}}", forSettings},
-		{"externalSupport: true", "invalid: /spec/protocol is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP"},
-		{"protocol: HTTP, ports: [{port: 81}], " + paths, `invalid: /spec/ports/0/protocol is required for each port because client c has HTTP rules: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"`},
+		{"expose: {}", "invalid: /spec/protocol is required with expose because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP"},
+		{"ports: [{port: 80, protocol: HTTP}, {port: 81}], " + paths, `invalid: /spec/ports/1/protocol is required for each port because client c has HTTP rules: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"`},
 	} {
 		var got []string
-		ops, err := parse("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {port: 80, " + test.spec + "}}")
+		if !strings.HasPrefix(test.spec, "ports") {
+			test.spec = "port: 80, " + test.spec
+		}
+		ops, err := parse("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {" + test.spec + "}}")
 		if err != nil {
 			got = append(got, err.Error())
 		} else {
@@ -55,7 +58,7 @@ func TestExternalServiceProtocols(t *testing.T) {
 		"port: 3128": "TCP",
 		"port: 80":   "HTTP",
 		"port: 443":  "HTTPS",
-		"port: 80, externalServiceName: '*.example.com', resolution: NONE": "HTTP",
+		"port: 80, host: '*.example.com', resolution: NONE": "HTTP",
 	} {
 		ops, err := parse("{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: example.com}, spec: {app: a, " + spec + "}}")
 		if err != nil {

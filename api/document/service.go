@@ -11,7 +11,8 @@ import (
 
 // setService sets a service's spec, and adds its clients and routes.
 func (d *decoder) setService(o *Decoded, spec *v1.ServiceDocumentSpec) {
-	service := new(spec.ServiceSpec) // the store must not retain the entries
+	service := spec.Service()
+	d.checkPortForm(o, spec)
 	o.defaultToName("app", &service.App)
 	o.defaultToName("serviceName", &service.ServiceName)
 	addProviders(service)
@@ -29,29 +30,52 @@ func (d *decoder) setService(o *Decoded, spec *v1.ServiceDocumentSpec) {
 	d.defaultProtocols(o, service)
 }
 
+// checkPortForm checks that spec has either a single port or a list, and lets errors name the fields of a single port.
+func (d *decoder) checkPortForm(o *Decoded, spec *v1.ServiceDocumentSpec) {
+	if len(spec.Ports) > 0 {
+		const mixed = "can't be combined with ports: list all ports in ports, each with its protocol and targetPort"
+		switch {
+		case spec.Port != 0:
+			d.refuse("/spec/port", mixed)
+		case spec.Protocol != "":
+			d.refuse("/spec/protocol", mixed)
+		case spec.TargetPort != 0:
+			d.refuse("/spec/targetPort", mixed)
+		}
+		return
+	}
+
+	if spec.Port == 0 && !d.isMeant["/spec/port"] && !d.isMeant["/spec/ports"] {
+		d.refuse("/spec/port", "is required: write a number from 1 to 65535, or list several ports in ports")
+	}
+	o.sources["/spec/ports"] = "/spec/port"
+	o.sources["/spec/ports/0"] = "/spec/port"
+	o.sources["/spec/ports/0/name"] = "/spec/port"
+	for _, name := range []string{"port", "protocol", "targetPort"} {
+		o.sources["/spec/ports/0/"+name] = "/spec/" + name
+	}
+}
+
 // defaultProtocols sets the protocols that a Service omits to TCP, unless TCP is probably wrong. It never infers HTTP from
 // the rules, because removing a client would then change the protocol.
 func (d *decoder) defaultProtocols(o *Decoded, service *v1.ServiceSpec) {
 	first := slices.IndexFunc(d.objects, (*Decoded).needsHTTP)
-	setDefault := func(at string, protocol *v1.Protocol) {
-		switch {
-		case *protocol != "":
-		case first >= 0 && len(service.Ports) > 0:
+	for i, port := range service.Ports {
+		pointer := "/spec/ports/" + strconv.Itoa(i) + "/protocol"
+		switch at := o.Source(pointer); {
+		case port.Protocol != "":
+		case first >= 0 && len(service.Ports) > 1:
 			d.refuse(at, `is required for each port because %s: add the line "protocol: HTTP" if this port serves HTTP, and otherwise "protocol: TCP"`,
 				describeNeedForHTTP(d.objects[first].Object.Path))
 		case first >= 0:
 			d.refuse(at, `is required because %s: add the line "protocol: HTTP", or specify another protocol such as GRPC or TCP`,
 				describeNeedForHTTP(d.objects[first].Object.Path))
-		case service.ExternalSupport:
-			d.refuse(at, "is required with externalSupport because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP")
+		case service.IsExposed():
+			d.refuse(at, "is required with expose because gateways expose each protocol differently: specify a protocol such as HTTP, TLS or TCP")
 		default:
-			*protocol = "TCP"
-			o.Defaults[at] = "TCP"
+			service.Ports[i].Protocol = "TCP"
+			o.Defaults[pointer] = "TCP"
 		}
-	}
-	setDefault("/spec/protocol", &service.Protocol)
-	for i := range service.Ports {
-		setDefault("/spec/ports/"+strconv.Itoa(i)+"/protocol", &service.Ports[i].Protocol)
 	}
 }
 
@@ -94,15 +118,17 @@ func serviceNeedsHTTP(s *v1.ServiceSpec) bool {
 
 // shortenService returns a service's spec without the fields that have their default values. It keeps the protocol,
 // which the entries may require.
-func shortenService(p intent.Path, service *v1.ServiceSpec) v1.ServiceSpec {
+func shortenService(p intent.Path, service *v1.ServiceSpec) *v1.ServiceDocumentSpec {
 	defaults := v1.ServiceSpec{App: p.BaseName(), ServiceName: p.BaseName()}
 	defaults.Normalize()
-	return withoutDefaults(*service, defaults)
+	spec := &v1.ServiceDocumentSpec{ServiceSpec: withoutDefaults(*service, defaults)}
+	spec.SetPorts(service.Ports)
+	return spec
 }
 
 // setExternalService sets an external service's spec.
 func setExternalService(o *Decoded, spec *v1.ExternalServiceSpec) {
-	o.defaultToName("externalServiceName", &spec.ExternalServiceName)
+	o.defaultToName("host", &spec.Host)
 	spec.Normalize()
 	if spec.Protocol == "" {
 		spec.Protocol = externalProtocol(spec)
@@ -124,7 +150,7 @@ func externalProtocol(spec *v1.ExternalServiceSpec) v1.Protocol {
 
 // shortenExternalService is the inverse of setExternalService.
 func shortenExternalService(p intent.Path, spec *v1.ExternalServiceSpec) v1.ExternalServiceSpec {
-	defaults := v1.ExternalServiceSpec{ExternalServiceName: p.BaseName(), Protocol: externalProtocol(spec)}
+	defaults := v1.ExternalServiceSpec{Host: p.BaseName(), Protocol: externalProtocol(spec)}
 	defaults.Normalize()
 	return withoutDefaults(*spec, defaults)
 }

@@ -60,9 +60,11 @@ func Compose(service *intent.Object, entries []*intent.Object) (cbor.RawMessage,
 	written.Routes = updateList(written.Routes, intent.KindRoute, old, next, routePath, routeEntry)
 
 	// The rest of the spec may change even if it has not been edited, because an entry may require an explicit protocol.
-	for _, rest := range []v1.ServiceSpec{written.ServiceSpec, shortenService(service.Path, service.ServiceSpec())} {
-		written.ServiceSpec = rest
-		composed := &intent.Object{Path: service.Path, Document: encodeService(written)}
+	rewritten := shortenService(service.Path, service.ServiceSpec())
+	rewritten.Clients = written.Clients
+	rewritten.Routes = written.Routes
+	for _, candidate := range []*v1.ServiceDocumentSpec{written, rewritten} {
+		composed := &intent.Object{Path: service.Path, Document: encodeService(candidate)}
 		if spec, now, err := Expand(composed); err != nil {
 			return nil, err
 		} else if intent.IsSameEncoded(spec, service.Spec) && maps.EqualFunc(groupEntries(now), next, isSameEntry) {
@@ -139,16 +141,16 @@ func OmitsProtocol(service *intent.Object) bool {
 	if err != nil || service.Document == nil { // the store holds only documents that it has decoded
 		return false
 	}
-	return slices.ContainsFunc(written.AllPorts(), func(p v1.ServicePort) bool { return p.Protocol == "" })
+	return slices.ContainsFunc(written.Service().Ports, func(p v1.ServicePort) bool { return p.Protocol == "" })
 }
 
 // ReplaceKey returns the document of service with key in place of its private key. The rest stays as it was written.
 func ReplaceKey(service *intent.Object, key string) cbor.RawMessage {
 	written, err := decodeService(service)
-	if err != nil || written.External == nil || written.External.ExternalCerts == nil {
+	if err != nil || written.StoredCertificates() == nil {
 		return service.Document
 	}
-	written.External.ExternalCerts.ServicePrivateKey = key
+	written.StoredCertificates().ServerPrivateKey = key
 	return encodeService(written)
 }
 

@@ -144,7 +144,7 @@ func TestCompose(t *testing.T) {
 		},
 		"an edited service": {
 			before: "port: 80, protocol: HTTP, clients: [" + z + ", a]",
-			spec:   &v1.ServiceSpec{App: "catalog", ServiceName: "catalog", Port: 81, Protocol: "HTTP"},
+			spec:   &v1.ServiceSpec{App: "catalog", ServiceName: "catalog", Ports: []v1.ServicePort{{Port: 81, Protocol: "HTTP"}}},
 			want:   "port: 81, protocol: HTTP, clients: [" + z + ", a]",
 		},
 		"the last client with an HTTP rule": {

@@ -32,6 +32,7 @@ func DecodeAsWritten[T any](document map[string]any) (*T, []field.Violation) {
 // case-sensitively, and rejects null: in YAML, "allow:" is null, and ignoring it would allow all calls.
 type strictDecoder struct {
 	violations []field.Violation
+	isMeant    map[string]bool // the pointers of misspelled fields, which are not also reported as missing
 }
 
 func (d *strictDecoder) add(at, message string) {
@@ -148,7 +149,6 @@ func (d *strictDecoder) assignObject(at string, members map[string]any, out refl
 
 func (d *strictDecoder) assignFields(at string, members map[string]any, out reflect.Value) {
 	fields := FieldsOf(out.Type())
-	isMeant := map[string]bool{} // a misspelled field is not also reported as missing
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		switch f, isKnown := fields[name]; {
 		case len(d.violations) == MaxViolations:
@@ -156,7 +156,10 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 		case !isKnown:
 			hint, meant := suggestField(name, out.Type())
 			d.add(pointerTo(at, name), "is not a known field: "+hint)
-			isMeant[meant] = true
+			if d.isMeant == nil {
+				d.isMeant = map[string]bool{}
+			}
+			d.isMeant[at+"/"+meant] = true
 		case members[name] == "" && f.rejectsEmpty:
 			d.add(pointerTo(at, name), "must not be empty: write a value, or remove the field to use the default")
 		default:
@@ -166,7 +169,7 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 
 	var names []string
 	for name, f := range fields {
-		if _, isPresent := members[name]; f.IsRequired && !isPresent && !isMeant[name] {
+		if _, isPresent := members[name]; f.IsRequired && !isPresent && !d.isMeant[at+"/"+name] {
 			names = append(names, name)
 		}
 	}
@@ -183,8 +186,8 @@ func pointerTo(at, name string) string { return at + "/" + problem.EscapePointer
 func suggestField(name string, t reflect.Type) (hint, meant string) {
 	if t == reflect.TypeFor[v1.ExternalServiceSpec]() { // users guess the fields of a ServiceEntry, or of a Service
 		switch name {
-		case "host", "hosts", "hostname":
-			return "write one host name in externalServiceName", "externalServiceName"
+		case "hosts", "hostname":
+			return "write one host name in host", "host"
 		case "client", "clients":
 			return "write the calling app in app, and use one ExternalService for each app", "app"
 		}

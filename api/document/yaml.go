@@ -46,7 +46,12 @@ var (
 	lastFields = []string{"spec", "resource", "allow", "deny", "clients", "routes", "emco", "state"}
 )
 
-func fieldRank(name string) int {
+func fieldRank(name string, value any) int {
+	if list, _ := value.([]any); name == "ports" && len(list) > 0 {
+		if _, isServicePort := list[0].(map[string]any); isServicePort { // not the numbers in a rule
+			name = "port"
+		}
+	}
 	if i := slices.Index(firstFields, name); i >= 0 {
 		return i - len(firstFields)
 	}
@@ -69,7 +74,7 @@ func yamlNode(value any) *yaml.Node {
 	switch value := value.(type) {
 	case map[string]any:
 		node.Kind = yaml.MappingNode
-		byRank := func(a, b string) int { return cmp.Or(fieldRank(a)-fieldRank(b), cmp.Compare(a, b)) }
+		byRank := func(a, b string) int { return cmp.Or(fieldRank(a, value[a])-fieldRank(b, value[b]), cmp.Compare(a, b)) }
 		for _, name := range slices.SortedFunc(maps.Keys(value), byRank) {
 			node.Content = append(node.Content, yamlNode(name), yamlNode(value[name]))
 		}

@@ -1,4 +1,4 @@
 package intent
 
 // AgentCAPath is the path of the agent CA.
-const AgentCAPath Path = "/v2/agent-authority"
+const AgentCAPath Path = "/v2/agent-ca"

@@ -30,7 +30,7 @@ func TestCoversPath(t *testing.T) {
 
 // TestCovers compares pairs of rules of which the first matches more calls, or of which neither covers the other.
 func TestCovers(t *testing.T) {
-	service := &v1.ServiceSpec{Port: 80, Protocol: "HTTP", Ports: []v1.ServicePort{{Port: 5432, Protocol: "TCP"}}}
+	service := &v1.ServiceSpec{Ports: []v1.ServicePort{{Port: 80, Protocol: "HTTP"}, {Port: 5432, Protocol: "TCP"}}}
 	calls := func(text string) []CallSet {
 		var rules []*v1.ClientRuleSpec
 		if err := yaml.UnmarshalStrict([]byte("["+text+"]"), &rules); err != nil {

@@ -15,7 +15,7 @@ import (
 // other keys.
 func WithKeyValues(c *v1.ClusterSpec, pairs map[string]string) (*v1.ClusterSpec, error) {
 	next := *c
-	next.Authorities = slices.Clone(c.Authorities)
+	next.ConfigSourceHosts = slices.Clone(c.ConfigSourceHosts)
 	next.Gateways = slices.Clone(c.Gateways)
 	for i := range next.Gateways {
 		next.Gateways[i].Addresses = slices.Clone(next.Gateways[i].Addresses)

@@ -13,7 +13,7 @@ import (
 )
 
 func TestKeyValues(t *testing.T) {
-	stored := &v1.ClusterSpec{Authorities: []string{"MESH.example"}, Gateways: []v1.Gateway{{Name: "gw", Role: v1.Ingress, Ports: &v1.GatewayPorts{HTTP: 8080}}}}
+	stored := &v1.ClusterSpec{ConfigSourceHosts: []string{"MESH.example"}, Gateways: []v1.Gateway{{Name: "gw", Role: v1.Ingress, Ports: &v1.GatewayPorts{HTTP: 8080}}}}
 	before, _ := json.Marshal(stored)
 	got, err := WithKeyValues(stored, map[string]string{
 		"istioIngressGatewayAddress": "192.0.2.1", "istioIngressGatewayPort": "32001", "istioIngressGatewayInternalPort": "15443",

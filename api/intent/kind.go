@@ -27,10 +27,10 @@ const (
 	KindGenerator       Kind = "Generator"
 	KindGeneratorResult Kind = "GeneratorResult" // written by Meshwright only
 
-	KindAgentCA     Kind = "AgentAuthority" // singleton
-	KindAgent       Kind = "Agent"          // written by Meshwright only
-	KindSharedToken Kind = "SharedToken"    // written by Meshwright only
-	KindJoinRequest Kind = "JoinRequest"    // written by Meshwright only
+	KindAgentCA     Kind = "AgentCA"     // singleton
+	KindAgent       Kind = "Agent"       // written by Meshwright only
+	KindSharedToken Kind = "SharedToken" // written by Meshwright only
+	KindJoinRequest Kind = "JoinRequest" // written by Meshwright only
 
 	KindMeshCA       Kind = "MeshCA"       // singleton
 	KindFormerDomain Kind = "FormerDomain" // written by Meshwright only

@@ -92,8 +92,8 @@ var nothingRefused = map[string]string{
 	"Group /spec/appContexts/*/active":                                     "a boolean",
 	"Group /spec/appContexts/*/replaced":                                   "a boolean",
 	"Group /spec/gatewayApi":                                               "a boolean",
+	"Service /spec/emco/unusedExpose/httpsRedirect":                        "a boolean",
 	"Service /spec/exactPrincipals":                                        "a boolean",
-	"Service /spec/external/clientsOnly":                                   "a boolean",
 	"Service /spec/headless":                                               "a boolean",
 	"Service /spec/jwt/*/forwardOriginalToken":                             "a boolean",
 	"Service /spec/trafficPolicy/loadBalancing/consistentHash/useSourceIp": "a boolean",
@@ -178,7 +178,7 @@ func TestSizes(t *testing.T) {
 			[]string{"/spec/users/0/claims/a/0 must be at most 1024 bytes, but is 1025", "/spec/users/0/claims must be at most 1024 bytes, but is 1025"},
 		},
 		{serviceAt, `{"jwt":[{"jwks":"` + strings.Repeat("x", 65537) + `"}]}`, []string{"/spec/jwt/0/jwks must be at most 65536 bytes, but is 65537"}},
-		{serviceAt, `{"ports":[` + many(33, `{}`) + `]}`, []string{"/spec/ports must have at most 32 entries, but has 33"}},
+		{serviceAt, `{"ports":[` + many(34, `{}`) + `]}`, []string{"/spec/ports must have at most 33 entries, but has 34"}},
 		{serviceAt + "/routes/x", `{"match":[{"methods":[` + many(257, `""`) + `]}]}`, []string{"/spec/match/0/methods must have at most 256 entries, but has 257"}},
 	} {
 		o, err := DecodeObject(test.path, []byte(`{"metadata":{"name":"`+test.path.Name()+`"},"spec":`+test.spec+`}`))

@@ -54,7 +54,7 @@ var pathTree = []pathNode{
 	node(KindSharedToken, "/shared-tokens/{sharedToken}"),
 	node(KindJoinRequest, "/join-requests/{provider}/{cluster}/{key}"),
 	node(KindFormerDomain, "/former-domains/{formerDomain}"),
-	node(KindAgentCA, "/agent-authority"),
+	node(KindAgentCA, "/agent-ca"),
 	node(KindMeshCA, "/mesh-ca"),
 }
 

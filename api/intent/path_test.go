@@ -70,7 +70,7 @@ func TestParsePath(t *testing.T) {
 			Path: Path(group + "/external-services/pay"), Kind: KindExternalService, ParentKind: KindGroup, Parent: Path(group), Group: Path(group),
 			Collection: group + "/external-services", Name: "pay",
 		},
-		"/v2/agent-authority": {Path: AgentCAPath, Kind: KindAgentCA, Collection: "/v2", Name: "agent-authority"},
+		"/v2/agent-ca": {Path: AgentCAPath, Kind: KindAgentCA, Collection: "/v2", Name: "agent-ca"},
 		"/v2/clusters/acme~a/agent": {
 			Path: AgentPath(ClusterPath("acme", "a")), Kind: KindAgent, ParentKind: KindCluster, Parent: ClusterPath("acme", "a"),
 			Collection: "/v2/cluster-providers/acme/clusters/a", Name: "agent",

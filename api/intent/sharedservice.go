@@ -22,7 +22,7 @@ func IsSameService(a, b *Object) bool {
 	return a.Path.Group() == b.Path.Group() && one.App == other.App && one.ServiceName == other.ServiceName
 }
 
-// MergeServiceSpecs merges the intents that describe one service. It merges their ports, TLS type and shared
+// MergeServiceSpecs merges the intents that describe one service. It merges their ports, TLS mode and shared
 // fields, such as headless, scope and traffic policy. All other fields are taken from the first intent.
 // services must not be empty.
 func MergeServiceSpecs(services []*Object) *v1.ServiceSpec {
@@ -46,8 +46,8 @@ func mergeInto(s, other *v1.ServiceSpec) {
 			s.Ports = append(s.Ports, p)
 		}
 	}
-	if other.TLSMode() == v1.TLSMutual {
-		s.Management = other.Management
+	if other.EffectiveTLSMode() == v1.TLSIstioMutual {
+		s.TLSMode = other.TLSMode
 	}
 	mergeShared(reflect.ValueOf(s).Elem(), reflect.ValueOf(other).Elem(), "", &field.Violations{}, field.Mention{})
 }
@@ -102,16 +102,12 @@ func CheckAgreement(in, other *Object, otherName field.Mention, host, podLabels 
 	}
 	same(v.In("labels"), podLabels(in), podLabels(other))
 	same(v.In("globalName"), host(in), host(other))
-	same(v.In("serviceMesh"), cmp.Or(spec.ServiceMesh, "istio"), cmp.Or(theirs.ServiceMesh, "istio"))
-	if spec.IsInMesh() && theirs.IsInMesh() {
-		sidecar := map[bool]string{true: "yes", false: "no"}
-		same(v.In("management").In("sidecarProxy"), sidecar[spec.HasSidecar()], sidecar[theirs.HasSidecar()])
-	}
-	ours := spec.TLSMode()
-	mode := theirs.TLSMode()
+	same(v.In("mesh"), string(cmp.Or(spec.Mesh, v1.MeshFull)), string(cmp.Or(theirs.Mesh, v1.MeshFull)))
+	ours := spec.EffectiveTLSMode()
+	mode := theirs.EffectiveTLSMode()
 	if ours != mode && (ours == v1.TLSSimple || mode == v1.TLSSimple) {
 		// With SIMPLE, the app itself terminates TLS. With the other modes, the app receives plaintext.
-		same(v.In("management").In("tlsType"), ours, mode)
+		same(v.In("tlsMode"), string(ours), string(mode))
 	}
 	checkSamePorts(spec, other, otherName, v)
 	merged := *spec
@@ -123,10 +119,7 @@ func CheckAgreement(in, other *Object, otherName field.Mention, host, podLabels 
 // checkSamePorts rejects ports that another intent for the same service describes differently.
 func checkSamePorts(s *v1.ServiceSpec, other *Object, otherName field.Mention, v *field.Violations) {
 	for i, p := range s.AllPorts() {
-		at := v.In("port")
-		if i > 0 {
-			at = v.In("ports").At(i - 1)
-		}
+		at := v.In("ports").At(i)
 		for _, theirs := range other.ServiceSpec().AllPorts() {
 			switch isSame := p.HasSameNumber(theirs); {
 			case isSame && describePort(p) != describePort(theirs):
@@ -148,7 +141,7 @@ func checkSameCallers(s *v1.ServiceSpec, other *Object, otherName field.Mention,
 		return
 	}
 	shared := s.AllPorts()[i].PodPort()
-	areBothExposed := s.ExternalSupport && theirs.ExternalSupport
+	areBothExposed := s.IsExposed() && theirs.IsExposed()
 	switch isOpen := s.Authorization == v1.AuthorizeOpen; {
 	case isOpen != (theirs.Authorization == v1.AuthorizeOpen):
 		v.In("authorization").Add("%s also targets port %d of the same pods, with authorization %q: either both or neither must be open",

@@ -15,8 +15,8 @@ func TestSharedFields(t *testing.T) {
 	balancing, breaking := &v1.LoadBalancing{}, &v1.CircuitBreaking{}
 	specs := func() []v1.ServiceSpec {
 		return []v1.ServiceSpec{
-			{Port: 80, TrafficPolicy: &v1.TrafficPolicy{LoadBalancing: balancing}},
-			{Port: 80, Headless: true, ExternalName: "shop.example.com", TrafficPolicy: &v1.TrafficPolicy{CircuitBreaking: breaking}},
+			{Ports: []v1.ServicePort{{Port: 80}}, TrafficPolicy: &v1.TrafficPolicy{LoadBalancing: balancing}},
+			{Ports: []v1.ServicePort{{Port: 80}}, Headless: true, Expose: &v1.Expose{}, TrafficPolicy: &v1.TrafficPolicy{CircuitBreaking: breaking}},
 		}
 	}
 	given := specs()
@@ -27,7 +27,7 @@ func TestSharedFields(t *testing.T) {
 	if len(v.All()) > 0 {
 		t.Errorf("inbounds that give different fields contradict each other: %v", v.All())
 	}
-	want := &v1.ServiceSpec{Port: 80, Headless: true, TrafficPolicy: &v1.TrafficPolicy{LoadBalancing: balancing, CircuitBreaking: breaking}}
+	want := &v1.ServiceSpec{Ports: []v1.ServicePort{{Port: 80}}, Headless: true, TrafficPolicy: &v1.TrafficPolicy{LoadBalancing: balancing, CircuitBreaking: breaking}}
 	if diff := cmp.Diff(want, MergeServiceSpecs([]*Object{one, other})); diff != "" {
 		t.Errorf("the service (-want +got):\n%s", diff)
 	}

@@ -186,8 +186,8 @@ type Share struct {
 	// have failed. `own` means the caller's own cluster. The name of an entry in `clusterGroups` stands for that
 	// group's clusters, except the caller's cluster and the clusters in earlier elements.
 	Clusters [][]string `json:"clusters"`
-	// The kind of TLS that the mesh originates.
-	TLS string `json:"tls" jsonschema:"enum=MUTUAL,enum=SIMPLE,enum=NONE"`
+	// The kind of TLS that the mesh originates. MUTUAL occurs only for an external service.
+	TLS v1.TLSMode `json:"tls"`
 	// Whether the service refuses this share of the calls although it accepts others, because calls without mutual TLS
 	// have no identity.
 	Refused bool `json:"refused,omitempty"`

@@ -9,25 +9,21 @@ import (
 // Certificates holds either inline certificates, as base64-encoded PEM, or the name of an existing Secret.
 type Certificates struct {
 	// The server certificate followed by its intermediate certificates, as base64-encoded PEM.
-	ServiceCertificate string `json:"serviceCertificate,omitempty" max:"65536"`
-	// The unencrypted private key for `serviceCertificate`, as base64-encoded PEM. Responses show only its fingerprint
+	ServerCertificate string `json:"serverCertificate,omitempty" max:"65536" jsonschema:"minLength=1"`
+	// The unencrypted private key for `serverCertificate`, as base64-encoded PEM. Responses show only its fingerprint
 	// (sha256:…).
-	ServicePrivateKey string `json:"servicePrivateKey,omitempty" max:"65536"`
+	ServerPrivateKey string `json:"serverPrivateKey,omitempty" max:"65536" jsonschema:"minLength=1"`
 	// A CA certificate, as base64-encoded PEM. If set, clients must present a certificate that this CA has signed
 	// (mutual TLS).
-	CACertificate string `json:"caCertificate,omitempty" max:"262144"`
+	CACertificate string `json:"caCertificate,omitempty" max:"262144" jsonschema:"minLength=1"`
 	// The name of an existing TLS Secret in the ingress gateways' namespace. Client certificates are not required with
 	// this option; for mutual TLS, specify the certificates inline instead.
-	CredentialName string `json:"credentialName,omitempty"`
+	CredentialName string `json:"credentialName,omitempty" jsonschema:"minLength=1"`
 }
 
-func (c *Certificates) validate(v *field.Violations) {
-	c.validateAs(v, "serviceCertificate", "servicePrivateKey")
-}
-
-// validateAs is like validate, but reports the certificate and key under the given field names.
+// validateAs validates c, and reports the certificate and key under the given field names.
 func (c *Certificates) validateAs(v *field.Violations, certificate, key string) {
-	inline := c.ServiceCertificate != "" || c.ServicePrivateKey != "" || c.CACertificate != ""
+	inline := c.ServerCertificate != "" || c.ServerPrivateKey != "" || c.CACertificate != ""
 	if c.CredentialName != "" {
 		v.In("credentialName").Check(field.CheckDNSName(c.CredentialName))
 	}
@@ -38,20 +34,23 @@ func (c *Certificates) validateAs(v *field.Violations, certificate, key string) 
 	if c.CredentialName != "" && inline {
 		v.Add("specify either credentialName or inline certificates, not both")
 	}
-	if (c.ServiceCertificate == "") != (c.ServicePrivateKey == "") {
+	if (c.ServerCertificate == "") != (c.ServerPrivateKey == "") {
 		v.Add("%s and %s must be specified together", certificate, key)
 	}
-	v.In(certificate).Check(field.CheckPEM(c.ServiceCertificate, "CERTIFICATE"))
-	v.In(key).Check(field.CheckPEM(c.ServicePrivateKey, "PRIVATE KEY"))
-	v.In(key).Check(field.CheckKeyPair(c.ServiceCertificate, c.ServicePrivateKey))
+	v.In(certificate).Check(field.CheckPEM(c.ServerCertificate, "CERTIFICATE"))
+	v.In(key).Check(field.CheckPEM(c.ServerPrivateKey, "PRIVATE KEY"))
+	v.In(key).Check(field.CheckKeyPair(c.ServerCertificate, c.ServerPrivateKey))
 	v.In("caCertificate").Check(field.CheckPEM(c.CACertificate, "CERTIFICATE"))
 }
 
 // validateServer validates certificates that a gateway presents to its clients.
 func (c *Certificates) validateServer(v *field.Violations) {
-	c.validate(v)
-	hasServerCertificate := c.ServiceCertificate != "" || c.ServicePrivateKey != "" || c.CredentialName != ""
+	if *c == (Certificates{}) {
+		v.Add("must not be empty: specify credentialName, or serverCertificate and serverPrivateKey, or remove it to serve plain text")
+	}
+	c.validateAs(v, "serverCertificate", "serverPrivateKey")
+	hasServerCertificate := c.ServerCertificate != "" || c.ServerPrivateKey != "" || c.CredentialName != ""
 	if c.CACertificate != "" && !hasServerCertificate {
-		v.Add("caCertificate only verifies client certificates, and the gateway also needs its own certificate: specify serviceCertificate and servicePrivateKey")
+		v.Add("caCertificate only verifies client certificates, and the gateway also needs its own certificate: specify serverCertificate and serverPrivateKey")
 	}
 }

@@ -46,7 +46,7 @@ type ClientSpec struct {
 	Namespaces []string `json:"namespaces,omitempty"`
 	// The IP ranges that the client calls from, directly or through an ingress gateway, such as 192.0.2.0/24. If any
 	// client of an exposed service has `cidrs`, all other callers outside the mesh are refused (see
-	// `external.clientsOnly`). A client that has only `cidrs`, and whose app is not placed on any cluster, is treated
+	// `outsideCallers: cidrs`). A client that has only `cidrs`, and whose app is not placed on any cluster, is treated
 	// as running outside the mesh.
 	CIDRs []string `json:"cidrs,omitempty"`
 	// Set this if the client has no sidecar and calls the pods directly from its `cidrs`. The service's ports then
@@ -58,7 +58,7 @@ type ClientSpec struct {
 	// there, or else by their namespace.
 	//
 	// No route is generated, so callers outside the mesh reach only what your own Gateways and VirtualServices route
-	// to the service. To let Meshwright generate the routes instead, use `externalSupport`. A service can't use both.
+	// to the service. To let Meshwright generate the routes instead, use `expose`. A service can't use both.
 	// The client may have `allow` and `deny`, but no field that identifies an app. Its calls need no token
 	// unless its rules require one, and other clients' `cidrs` don't restrict them.
 	IngressGateway bool `json:"ingressGateway,omitempty"`

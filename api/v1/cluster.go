@@ -76,7 +76,7 @@ type ClusterSpec struct {
 	// accept calls from outside the mesh, and egress gateways carry calls to external services.
 	Gateways []Gateway `json:"gateways,omitempty"`
 	// The host names or addresses, without ports, that this cluster's istiod uses to connect to the hub's xDS port.
-	Authorities []string `json:"authorities,omitempty"`
+	ConfigSourceHosts []string `json:"configSourceHosts,omitempty"`
 	// Configures DNS records for the cluster's services that are exposed outside the mesh.
 	DNS *DNSZone `json:"dns,omitempty"`
 	// The IP families in which the cluster's pods call other clusters. Each service is assigned a virtual address in
@@ -303,9 +303,9 @@ func hasPort(authority string) bool {
 
 // Normalize converts values to their canonical form, and fills in defaults.
 func (c *ClusterSpec) Normalize() {
-	for i, a := range c.Authorities {
+	for i, a := range c.ConfigSourceHosts {
 		if !hasPort(a) { // which validation rejects
-			c.Authorities[i] = field.NormalizeAuthority(a)
+			c.ConfigSourceHosts[i] = field.NormalizeAuthority(a)
 		}
 	}
 	c.ClusterDomain = cmp.Or(c.ClusterDomain, "cluster.local")
@@ -351,8 +351,8 @@ func (c *ClusterSpec) Validate(v *field.Violations) {
 	c.validateFailedCalls(v)
 	c.validateGateways(v.In("gateways"))
 	seen := map[string]int{}
-	for i, a := range c.Authorities {
-		at := v.In("authorities").At(i)
+	for i, a := range c.ConfigSourceHosts {
+		at := v.In("configSourceHosts").At(i)
 		if hasPort(a) {
 			at.Add("must not contain a port, because only the host identifies the cluster; to make istiod dial another port, use `meshwright cluster values --config-source HOST:PORT`")
 			continue

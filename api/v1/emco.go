@@ -1,5 +1,7 @@
 package v1
 
+import "github.com/meshwright/meshwright/api/intent/field"
+
 // The types in this file appear under the key emco. They hold what EMCO's API stores and no other field of a document
 // can express, so that an exported document loses nothing. Users without EMCO never need them.
 
@@ -47,6 +49,41 @@ type EMCOClusterReference struct {
 	Cluster string `json:"cluster,omitempty"`
 	// Selects the provider's clusters that have this label without a value.
 	ClusterLabel string `json:"clusterLabel,omitempty"`
+}
+
+// EMCOService is the EMCO data of a [Service]. It has no effect on any cluster, and the Service's other fields take
+// precedence on EMCO's paths.
+type EMCOService struct {
+	// The `externalName` and `external` of a service without `externalSupport`. They become `expose` when an EMCO client
+	// sets `externalSupport`.
+	UnusedExpose *Expose `json:"unusedExpose,omitempty"`
+	// The values in `management` that have no effect.
+	Management EMCOManagement `json:"management,omitzero"`
+	// The objects that EMCO's paths show although they are empty.
+	EmptyObjects []string `json:"emptyObjects,omitempty" jsonschema:"enum=external,enum=externalCerts,enum=management"`
+}
+
+// EMCOManagement holds the values of EMCO's management that [ServiceSpec.Mesh] and [ServiceSpec.TLSMode] don't express.
+type EMCOManagement struct {
+	// A stated `yes`, or either value with `mesh: none`.
+	SidecarProxy string `json:"sidecarProxy,omitempty" jsonschema:"enum=yes,enum=no"`
+	// The value with `mesh: none`.
+	TLSType string `json:"tlsType,omitempty" jsonschema:"enum=SIMPLE,enum=NONE"`
+}
+
+func (s *ServiceSpec) validateEMCO(v *field.Violations) {
+	v.In("management").In("sidecarProxy").OneOf(s.EMCO.Management.SidecarProxy, "", "yes", "no")
+	v.In("management").In("tlsType").OneOf(s.EMCO.Management.TLSType, "", "SIMPLE", "NONE")
+	for i, name := range s.EMCO.EmptyObjects {
+		v.In("emptyObjects").At(i).OneOf(name, "external", "externalCerts", "management")
+	}
+	switch unused := s.EMCO.UnusedExpose; {
+	case unused == nil:
+	case s.IsExposed() && unused.TLS != nil:
+		v.In("unusedExpose").In("tls").Add("can't be combined with expose: move it to expose.tls, or remove it")
+	default:
+		unused.validate(v.In("unusedExpose"))
+	}
 }
 
 // EMCOEntry is the EMCO data that every entry of a [Service] may have.

@@ -1,6 +1,8 @@
 package v1
 
 import (
+	"cmp"
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -9,24 +11,23 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// External configures how clients outside the mesh reach a service.
-type External struct {
+// Expose configures how clients outside the mesh reach a service.
+type Expose struct {
+	// The host name that clients outside the mesh use, such as shop.example.com. Defaults to the global name. An HTTP
+	// service may use a wildcard such as `*.example.com`, which matches the hosts that no other service claims. Two
+	// wildcards on one cluster can't overlap.
+	Hosts []string `json:"hosts,omitempty" max:"1"`
 	// The certificate that ingress gateways use to terminate TLS. Specify either the certificate and key, or the name
 	// of an existing Secret. Inline certificates are delivered in the bundle, as a Secret in each ingress gateway's
 	// namespace.
-	ExternalCerts *Certificates `json:"externalCerts,omitempty"`
+	TLS *Certificates `json:"tls,omitempty"`
 	// Exposes the service only under this path prefix, such as `/api`. The prefix consists of whole path segments. By
 	// default, all paths are exposed. Services in one project can share a host by using different prefixes, provided
-	// that their other `external` fields match. The longest matching prefix wins, and the service receives the full
+	// that their `tls` and `httpsRedirect` match. The longest matching prefix wins, and the service receives the full
 	// path, including the prefix.
-	PathPrefix string `json:"pathPrefix,omitempty" max:"256"`
-	// Redirects plain HTTP requests for the host to HTTPS, with status 301. Requires `externalCerts`.
+	PathPrefix string `json:"pathPrefix,omitempty" max:"256" jsonschema:"minLength=1"`
+	// Redirects plain HTTP requests for the host to HTTPS, with status 301. Requires `tls`.
 	HTTPSRedirect bool `json:"httpsRedirect,omitempty"`
-	// Admits callers from outside the mesh only if they match a client's `cidrs`. This restriction always applies while
-	// any client has `cidrs`. If this field is set and no client has `cidrs`, all outside callers are refused. A write
-	// that removes an exposed service's last `cidrs` sets this field automatically, unless the same transaction also
-	// writes the service.
-	ClientsOnly bool `json:"clientsOnly,omitempty"`
 }
 
 // IngressPort identifies the ingress gateway port on which a service is exposed, which determines how the
@@ -88,12 +89,12 @@ func ListenerPorts(port, usual int) []int {
 func IsNodePort(port int) bool { return 30000 <= port && port <= 32767 }
 
 // Exposures returns how clients outside the mesh reach each of the service's ports, and the ports that they
-// can't reach. Both results are empty unless externalSupport is set.
+// can't reach. Both results are empty unless the service is exposed.
 //
-// A service has only one external name, so a gateway's HTTP port and HTTPS port each lead to only one service
+// All ports of a service have the same external names, so a gateway's HTTP port and HTTPS port each lead to only one service
 // port: the first one exposed there. Only plain TCP ports have a dedicated gateway port.
 func (s *ServiceSpec) Exposures() (exposed []Exposure, unreachable []ServicePort) {
-	if !s.ExternalSupport {
+	if !s.IsExposed() {
 		return nil, nil
 	}
 	taken := map[IngressPort]bool{}
@@ -118,14 +119,35 @@ func (s *ServiceSpec) Exposures() (exposed []Exposure, unreachable []ServicePort
 // Certificates returns the certificates that gateways present to clients
 // outside the mesh, or nil if there are none.
 func (s *ServiceSpec) Certificates() *Certificates {
-	if s.External == nil || s.External.ExternalCerts == nil {
+	if s.Expose == nil {
 		return nil
 	}
-	if *s.External.ExternalCerts == (Certificates{}) {
-		return nil
-	}
-	return s.External.ExternalCerts
+	return s.Expose.TLS
 }
+
+// StoredCertificates is like [ServiceSpec.Certificates], but also returns the certificates that EMCO's API has stored
+// for a service that is not exposed. A valid service has no private key anywhere else.
+func (s *ServiceSpec) StoredCertificates() *Certificates {
+	if x := cmp.Or(s.Expose, s.EMCO.UnusedExpose); x != nil {
+		return x.TLS
+	}
+	return nil
+}
+
+// WithCertificates returns a copy of s with other [ServiceSpec.StoredCertificates], which s must have.
+func (s *ServiceSpec) WithCertificates(c Certificates) *ServiceSpec {
+	next := *s
+	place := &next.Expose
+	if s.Expose == nil {
+		place = &next.EMCO.UnusedExpose
+	}
+	*place = new(**place)
+	(*place).TLS = &c
+	return &next
+}
+
+// IsExposed reports whether clients outside the mesh can call the service through ingress gateways.
+func (s *ServiceSpec) IsExposed() bool { return s.Expose != nil }
 
 // HTTPExposure returns the exposure whose HTTP requests the gateways route, or nil. A service has at most one.
 func (s *ServiceSpec) HTTPExposure() *Exposure {
@@ -139,20 +161,20 @@ func (s *ServiceSpec) HTTPExposure() *Exposure {
 // PathPrefix returns the path prefix on the external host that is routed to the service. It has no trailing
 // slash, so it is "" for the whole host.
 func (s *ServiceSpec) PathPrefix() string {
-	if s.External == nil {
+	if s.Expose == nil {
 		return ""
 	}
-	return s.External.PathPrefix
+	return s.Expose.PathPrefix
 }
 
 // RedirectsToHTTPS reports whether gateways answer plain HTTP for the external host with a redirect.
 func (s *ServiceSpec) RedirectsToHTTPS() bool {
-	return s.ExternalSupport && s.External != nil && s.External.HTTPSRedirect
+	return s.IsExposed() && s.Expose.HTTPSRedirect
 }
 
 // NeedsOutsideToken reports whether callers outside the mesh need a token by default.
 func (s *ServiceSpec) NeedsOutsideToken() bool {
-	return s.ExternalSupport && len(s.JWT) > 0 && s.RestrictsCallers()
+	return s.IsExposed() && len(s.JWT) > 0 && s.RestrictsCallers()
 }
 
 // IsWithinWildcard reports whether wildcard has the form *.example.com and matches host. It returns false if
@@ -162,50 +184,67 @@ func IsWithinWildcard(host, wildcard string) bool {
 	return isWildcard && host != wildcard && strings.HasSuffix(host, suffix)
 }
 
-func (s *ServiceSpec) validateExternalName(v *field.Violations) {
-	if s.ExternalName == "*" {
-		v.Add("* would take over all hosts of a shared gateway: to serve callers that send no server name, write the app's own Gateway and route, and replace externalSupport with a client that has ingressGateway: true")
+// normalize converts values to their canonical form. x may be nil.
+func (x *Expose) normalize() {
+	if x == nil {
 		return
 	}
-	domain, isWildcard := strings.CutPrefix(s.ExternalName, "*.")
-	if !isWildcard {
-		if domain != "" {
-			v.Check(field.CheckHost(domain))
-		}
-		return
+	for i, host := range x.Hosts {
+		x.Hosts[i] = strings.ToLower(host)
 	}
-	v.Check(field.CheckHost(domain))
-	if !strings.Contains(domain, ".") {
-		v.Add("%q matches an entire top-level domain: specify a domain, as in *.example.com", field.Clip(s.ExternalName))
-	}
-	exposures, _ := s.Exposures()
-	for _, e := range exposures {
-		if e.IngressPort == IngressHTTPS && !e.Port.Protocol.IsHTTP() {
-			v.Add("a wildcard requires HTTP, but port %d is %s: specify a full host name", e.Port.Port, e.Port.Protocol)
-		}
-	}
+	x.PathPrefix = strings.TrimSuffix(x.PathPrefix, "/")
 }
 
 var pathPrefixRE = regexp.MustCompile(`^(/[-A-Za-z0-9._~]+)+$`)
 
-func (s *ServiceSpec) validateExternal(v *field.Violations) {
-	x := s.External
-	if x.ExternalCerts != nil {
-		x.ExternalCerts.validateServer(v.In("externalCerts"))
+// validate checks the values that don't depend on the service's ports.
+func (x *Expose) validate(v *field.Violations) {
+	if x.Hosts != nil && len(x.Hosts) == 0 {
+		v.In("hosts").Add("must not be empty: list a host name, or remove the field to use the global name")
+	}
+	for i, host := range x.Hosts {
+		v.In("hosts").At(i).Check(checkExposedHost(host))
+	}
+	if x.TLS != nil {
+		x.TLS.validateServer(v.In("tls"))
 	}
 	isCleanPath := func(p string) bool { return pathPrefixRE.MatchString(p) && path.Clean(p) == p }
 	if x.PathPrefix != "" && !isCleanPath(x.PathPrefix) {
 		v.In("pathPrefix").Add("%q is not a valid path such as /api/v1: segments may contain only letters, digits and -._~",
 			field.Clip(x.PathPrefix))
 	}
-	if !s.ExternalSupport {
-		return
+}
+
+// checkExposedHost returns the fault in a host name or a wildcard, or "".
+func checkExposedHost(host string) string {
+	domain, isWildcard := strings.CutPrefix(host, "*.")
+	switch fault := field.CheckHost(domain); {
+	case host == "*":
+		return "* would take over all hosts of a shared gateway: to serve callers that send no server name, write the app's own Gateway and route, and replace expose with a client that has ingressGateway: true"
+	case fault == "" && isWildcard && !strings.Contains(domain, "."):
+		return fmt.Sprintf("%q matches an entire top-level domain: specify a domain, as in *.example.com", field.Clip(host))
+	default:
+		return fault
+	}
+}
+
+func (s *ServiceSpec) validateExpose(v *field.Violations) {
+	x := s.Expose
+	x.validate(v)
+
+	exposures, _ := s.Exposures()
+	for i, host := range x.Hosts {
+		for _, e := range exposures {
+			if strings.HasPrefix(host, "*.") && e.IngressPort == IngressHTTPS && !e.Port.Protocol.IsHTTP() {
+				v.In("hosts").At(i).Add("a wildcard requires HTTP, but port %d is %s: specify a full host name", e.Port.Port, e.Port.Protocol)
+			}
+		}
 	}
 	e := s.HTTPExposure()
 	if x.PathPrefix != "" && e == nil {
 		v.In("pathPrefix").Add("requires an exposed HTTP port: gateways cannot match paths in other protocols")
 	}
 	if x.HTTPSRedirect && (e == nil || !e.IsTerminated()) {
-		v.In("httpsRedirect").Add("requires an exposed HTTP port and externalCerts, which the gateways use to serve HTTPS")
+		v.In("httpsRedirect").Add("requires an exposed HTTP port and tls, which the gateways use to serve HTTPS")
 	}
 }

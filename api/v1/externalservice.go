@@ -43,7 +43,7 @@ type ExternalServiceSpec struct {
 	Labels map[string]string `json:"labels,omitempty" jsonschema_extras:"minProperties=1"`
 	// The fully qualified host name of the external service, such as api.example.com. With `resolution: NONE`, it may
 	// be a wildcard such as *.example.com. Defaults to the document's name.
-	ExternalServiceName string `json:"externalServiceName,omitempty" jsonschema:"minLength=1"`
+	Host string `json:"host,omitempty" jsonschema:"minLength=1"`
 	// The port that the app calls. The external service must listen on the same port, with one exception: calls to port
 	// 80 with TLS mode SIMPLE or MUTUAL are sent to port 443.
 	Port int `json:"port" jsonschema:"minimum=1,maximum=65535"`
@@ -97,7 +97,7 @@ type ExternalServiceSpec struct {
 // ExternalServiceTLS configures TLS origination to an external service.
 type ExternalServiceTLS struct {
 	// The TLS mode: SIMPLE (the default), MUTUAL or NONE. Case-insensitive.
-	Mode string `json:"mode,omitempty" jsonschema_extras:"x-any-case=SIMPLE,x-any-case=MUTUAL,x-any-case=NONE"`
+	Mode OriginationMode `json:"mode,omitempty" jsonschema_extras:"x-any-case=SIMPLE,x-any-case=MUTUAL,x-any-case=NONE"`
 	// The server name to send in the TLS handshake (SNI). The server's certificate must be valid for this name.
 	// Defaults to the host.
 	SNI string `json:"sni,omitempty"`
@@ -113,20 +113,30 @@ type ExternalServiceTLS struct {
 	CredentialName string `json:"credentialName,omitempty"`
 }
 
+// OriginationMode is the kind of TLS that the mesh originates to an external service.
+type OriginationMode string
+
+// The values of [ExternalServiceTLS.Mode].
+const (
+	OriginateSimple OriginationMode = "SIMPLE"
+	OriginateMutual OriginationMode = "MUTUAL"
+	OriginateNone   OriginationMode = "NONE"
+)
+
 // Normalize converts values to their canonical form, and fills in defaults.
 func (o *ExternalServiceSpec) Normalize() {
 	o.Protocol = Protocol(strings.ToUpper(string(o.Protocol)))
-	o.ExternalServiceName = strings.ToLower(o.ExternalServiceName)
+	o.Host = strings.ToLower(o.Host)
 	o.Resolution = cmp.Or(strings.ToUpper(o.Resolution), "DNS")
 	if t := o.TLS; t != nil {
-		t.Mode = cmp.Or(strings.ToUpper(t.Mode), TLSSimple)
+		t.Mode = cmp.Or(OriginationMode(strings.ToUpper(string(t.Mode))), OriginateSimple)
 		t.SNI = strings.ToLower(t.SNI)
 	}
 }
 
 // OriginatesTLS reports whether the mesh originates TLS to the service.
 func (o *ExternalServiceSpec) OriginatesTLS() bool {
-	return o.TLS != nil && (o.TLS.Mode == TLSSimple || o.TLS.Mode == TLSMutual)
+	return o.TLS != nil && (o.TLS.Mode == OriginateSimple || o.TLS.Mode == OriginateMutual)
 }
 
 // HasCredentials reports whether TLS origination requires a Secret, either for a client certificate or for a CA
@@ -137,7 +147,7 @@ func (o *ExternalServiceSpec) HasCredentials() bool {
 
 // HasClientCertificate reports whether the mesh presents a client certificate to the service.
 func (o *ExternalServiceSpec) HasClientCertificate() bool {
-	return o.TLS != nil && o.TLS.Mode == TLSMutual
+	return o.TLS != nil && o.TLS.Mode == OriginateMutual
 }
 
 // HasSameCredentials reports whether o and other use the same client certificate and trust the same CA.
@@ -156,7 +166,7 @@ func (o *ExternalServiceSpec) ServerName() string {
 	if !o.OriginatesTLS() {
 		return ""
 	}
-	return cmp.Or(o.TLS.SNI, o.ExternalServiceName)
+	return cmp.Or(o.TLS.SNI, o.Host)
 }
 
 // TargetPort returns the port at which the service listens. If the mesh
@@ -200,7 +210,7 @@ func (o *ExternalServiceSpec) NeedsVIP() bool {
 func (o *ExternalServiceSpec) Validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(o.App))
 	v.In("labels").CheckPodLabels(o.Labels)
-	v.In("externalServiceName").Check(o.checkName())
+	v.In("host").Check(o.checkName())
 	v.In("port").Check(field.CheckPort(o.Port))
 	v.In("protocol").Check(checkProtocol(o.Protocol))
 	if o.Protocol == "UDP" {
@@ -224,7 +234,7 @@ func (o *ExternalServiceSpec) Validate(v *field.Violations) {
 // checkName validates the external service name. It rejects a single-label name, because Istio would interpret
 // it as a Kubernetes Service in the same namespace.
 func (o *ExternalServiceSpec) checkName() string {
-	name := o.ExternalServiceName
+	name := o.Host
 	if _, err := netip.ParseAddr(name); err == nil {
 		return field.Clip(name) + " is an IP address, not a host name: choose any host name, set resolution to STATIC, and list the address in endpoints"
 	}
@@ -249,8 +259,8 @@ func (o *ExternalServiceSpec) validateOrigination(v *field.Violations) {
 			o.TLS.Mode, o.Protocol)
 	}
 	switch {
-	case strings.HasPrefix(o.ExternalServiceName, "*"):
-		at.Add("requires a single host name to verify the server's certificate against, but %q is a wildcard", o.ExternalServiceName)
+	case strings.HasPrefix(o.Host, "*"):
+		at.Add("requires a single host name to verify the server's certificate against, but %q is a wildcard", o.Host)
 	case o.Resolution == "NONE" && o.Port == 80:
 		at.Add("can't redirect port 80 to 443 with resolution NONE, because the app chooses the destination: let the app call port 443, or use DNS")
 	}
@@ -289,25 +299,25 @@ func (t *ExternalServiceTLS) inline() bool {
 }
 
 func (t *ExternalServiceTLS) validate(v *field.Violations) {
-	v.In("mode").OneOf(t.Mode, TLSSimple, TLSMutual, TLSNone)
+	v.In("mode").OneOf(string(t.Mode), string(OriginateSimple), string(OriginateMutual), string(OriginateNone))
 	if t.SNI != "" {
 		v.In("sni").Check(field.CheckHost(t.SNI))
 	}
 	certs := Certificates{
-		ServiceCertificate: t.ClientCertificate, ServicePrivateKey: t.ClientPrivateKey,
+		ServerCertificate: t.ClientCertificate, ServerPrivateKey: t.ClientPrivateKey,
 		CACertificate: t.CACertificate, CredentialName: t.CredentialName,
 	}
 	certs.validateAs(v, "clientCertificate", "clientPrivateKey")
 	client := t.ClientCertificate != "" || t.ClientPrivateKey != ""
 	hasOtherFields := t.inline() || t.CredentialName != "" || t.SNI != ""
 	switch {
-	case t.Mode == TLSMutual && !client && t.CredentialName == "":
-		v.Add("mode %s requires clientCertificate and clientPrivateKey, or credentialName", TLSMutual)
-	case t.Mode == TLSMutual && client && t.CACertificate == "":
+	case t.Mode == OriginateMutual && !client && t.CredentialName == "":
+		v.Add("mode %s requires clientCertificate and clientPrivateKey, or credentialName", OriginateMutual)
+	case t.Mode == OriginateMutual && client && t.CACertificate == "":
 		v.In("caCertificate").Add("is required with a client certificate: proxies read both from the same secret, and would not trust any server without the CA")
-	case t.Mode == TLSSimple && client:
-		v.Add("mode %s does not present a client certificate: use %s", TLSSimple, TLSMutual)
-	case t.Mode == TLSNone && hasOtherFields:
-		v.Add("mode %s does not allow any other field", TLSNone)
+	case t.Mode == OriginateSimple && client:
+		v.Add("mode %s does not present a client certificate: use %s", OriginateSimple, OriginateMutual)
+	case t.Mode == OriginateNone && hasOtherFields:
+		v.Add("mode %s does not allow any other field", OriginateNone)
 	}
 }

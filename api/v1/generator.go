@@ -78,9 +78,9 @@ func (g *GeneratorSpec) Validate(v *field.Violations) {
 			at.In("serverName").Check(field.CheckHostOrIP(t.ServerName))
 		}
 		certs := Certificates{
-			ServiceCertificate: t.ClientCertificate,
-			ServicePrivateKey:  t.ClientPrivateKey,
-			CACertificate:      t.CACertificate,
+			ServerCertificate: t.ClientCertificate,
+			ServerPrivateKey:  t.ClientPrivateKey,
+			CACertificate:     t.CACertificate,
 		}
 		certs.validateAs(at, "clientCertificate", "clientPrivateKey")
 	}

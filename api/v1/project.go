@@ -27,8 +27,8 @@ type ProjectSpec struct {
 	// The clusters that the project may configure, such as `shop-1`, or `*` for all clusters. At most 10,000
 	// entries.
 	Clusters []string `json:"clusters,omitempty" max:"10000"`
-	// Also grants every cluster that has all of these labels, in addition to `clusters`.
-	ClusterSelector *Selector `json:"clusterSelector,omitempty"`
+	// Also grants every cluster that has all of these labels, in addition to `clusters`, such as `tier: shop`.
+	ClusterSelector map[string]string `json:"clusterSelector,omitempty" jsonschema_extras:"minProperties=1"`
 	// The namespaces that the project may configure. Granting a namespace also grants the host names of its services.
 	Namespaces []string `json:"namespaces,omitempty"`
 	// Additional host names that the project may use for its services, inside and outside the mesh. For example,
@@ -72,6 +72,11 @@ type Quota struct {
 	KeySets int `json:"keySets,omitempty"`
 }
 
+// SelectsCluster reports whether ClusterSelector grants a cluster with these labels. An empty selector grants none.
+func (p *ProjectSpec) SelectsCluster(labels map[string]string) bool {
+	return (&Selector{MatchLabels: p.ClusterSelector}).Matches(labels)
+}
+
 // Normalize converts values to their canonical form, and fills in defaults.
 func (p *ProjectSpec) Normalize() {
 	for _, hosts := range [][]string{p.HostSuffixes, p.ExternalHosts, p.JWKSHosts} {
@@ -94,7 +99,9 @@ func (p *ProjectSpec) Validate(v *field.Violations) {
 		}
 		return field.CheckClusterName(s)
 	})
-	p.ClusterSelector.Validate(v.In("clusterSelector"))
+	if p.ClusterSelector != nil {
+		validateMatchLabels(v.In("clusterSelector"), p.ClusterSelector)
+	}
 	checkEach("namespaces", p.Namespaces, field.CheckDNSLabel)
 	checkEach("hostSuffixes", p.HostSuffixes, field.CheckHost)
 	checkEach("externalHosts", p.ExternalHosts, field.CheckHost)

@@ -50,7 +50,7 @@ type RouteSpec struct {
 	Mirror *Mirror `json:"mirror,omitempty"`
 	// Rewrites a call's path or host before forwarding it.
 	Rewrite *Rewrite `json:"rewrite,omitempty"`
-	// Responds with a redirect instead of forwarding the call. Specify at least one of `uri`, `authority` and `scheme`.
+	// Responds with a redirect instead of forwarding the call. Specify at least one of `path`, `authority` and `scheme`.
 	Redirect *Redirect `json:"redirect,omitempty"`
 	// Modifies request and response headers.
 	Headers *Headers `json:"headers,omitempty"`
@@ -186,7 +186,7 @@ type Retries struct {
 	PerTryTimeout string `json:"perTryTimeout,omitempty"`
 	// The failures to retry, as a comma-separated list of Envoy retry conditions and status codes, such as
 	// `5xx,reset,503`.
-	On string `json:"on,omitempty"`
+	RetryOn string `json:"retryOn,omitempty"`
 }
 
 // Fault injects delays and errors.
@@ -232,7 +232,7 @@ type Mirror struct {
 type Rewrite struct {
 	// The replacement path. If the route matched a prefix, only that prefix is replaced. If it matched an exact path or
 	// a regular expression, the whole path is replaced.
-	URI string `json:"uri,omitempty"`
+	Path string `json:"path,omitempty"`
 	// The new value of the Host header.
 	Authority string `json:"authority,omitempty"`
 }
@@ -240,7 +240,7 @@ type Rewrite struct {
 // Redirect answers a call with a redirect.
 type Redirect struct {
 	// The path to redirect to. Defaults to the request's path.
-	URI string `json:"uri,omitempty"`
+	Path string `json:"path,omitempty"`
 	// The host to redirect to. Defaults to the request's host.
 	Authority string `json:"authority,omitempty"`
 	// The scheme to redirect to, http or https. Defaults to the request's scheme.
@@ -331,14 +331,14 @@ func (r *Retries) Validate(v *field.Violations) {
 	if r.Attempts == 0 && r.PerTryTimeout != "" {
 		v.In("perTryTimeout").Add("has no effect with 0 attempts")
 	}
-	if r.On == "" {
+	if r.RetryOn == "" {
 		return
 	}
-	for on := range strings.SplitSeq(r.On, ",") {
+	for on := range strings.SplitSeq(r.RetryOn, ",") {
 		status, err := strconv.Atoi(on)
 		isStatusCode := err == nil && 100 <= status && status <= 599
 		if !retryConditions[on] && !isStatusCode {
-			v.In("on").Add("%q is neither a status code nor one of %s",
+			v.In("retryOn").Add("%q is neither a status code nor one of %s",
 				field.Clip(on), strings.Join(slices.Sorted(maps.Keys(retryConditions)), ", "))
 		}
 	}
@@ -374,17 +374,17 @@ func (m *Mirror) Validate(v *field.Violations) {
 
 // Validate adds the violations in r to v.
 func (r *Rewrite) Validate(v *field.Violations) {
-	if r.URI == "" && r.Authority == "" {
-		v.Add("specify uri, authority or both")
+	if r.Path == "" && r.Authority == "" {
+		v.Add("specify path, authority or both")
 	}
-	validateTarget(v, r.URI, r.Authority)
+	validateTarget(v, r.Path, r.Authority)
 }
 
 // validateTarget checks the new path and authority of a rewrite or a redirect. Both are optional.
-func validateTarget(v *field.Violations, uri, authority string) {
-	if uri != "" {
-		v.In("uri").Check(field.CheckPath(uri))
-		v.In("uri").Check(field.CheckText(uri))
+func validateTarget(v *field.Violations, path, authority string) {
+	if path != "" {
+		v.In("path").Check(field.CheckPath(path))
+		v.In("path").Check(field.CheckText(path))
 	}
 	if authority != "" {
 		v.In("authority").Check(field.CheckAuthority(authority))
@@ -393,10 +393,10 @@ func validateTarget(v *field.Violations, uri, authority string) {
 
 // Validate adds the violations in r to v.
 func (r *Redirect) Validate(v *field.Violations) {
-	if r.URI == "" && r.Authority == "" && r.Scheme == "" {
-		v.Add("specify uri, authority or scheme: a call can't be redirected to itself")
+	if r.Path == "" && r.Authority == "" && r.Scheme == "" {
+		v.Add("specify path, authority or scheme: a call can't be redirected to itself")
 	}
-	validateTarget(v, r.URI, r.Authority)
+	validateTarget(v, r.Path, r.Authority)
 	v.In("scheme").OneOf(r.Scheme, "", "http", "https")
 	switch r.Status {
 	case 0, 301, 302, 303, 307, 308:

@@ -56,7 +56,7 @@ func (s *ServiceSpec) ValidateScope(v *field.Violations) {
 	case s.Scope == ScopeCluster:
 		at.Add("creates names for instances in other clusters, which are unreachable with scope cluster: omit scope, because the default also keeps calls local when the caller's cluster runs the service")
 	case !s.HasSidecar():
-		at.Add("requires the service to have a sidecar, because calls between clusters use mutual TLS: use serviceMesh istio and omit management.sidecarProxy")
+		at.Add("requires the service to have a sidecar, because calls between clusters use mutual TLS: use mesh full")
 	case slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return !p.Protocol.IsHTTP() }):
 		at.Add("requires HTTP or gRPC on all ports, because the names share one address and only HTTP requests carry the host name: move the other ports to a separate service")
 	}

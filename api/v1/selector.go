@@ -35,11 +35,14 @@ func (s *Selector) Matches(labels map[string]string) bool {
 
 // Validate adds the violations that can be detected without other documents to v.
 func (s *Selector) Validate(v *field.Violations) {
-	if s == nil {
-		return
+	if s != nil {
+		validateMatchLabels(v.In("matchLabels"), s.MatchLabels)
 	}
-	if len(s.MatchLabels) == 0 {
-		v.In("matchLabels").Add("must contain at least one label: an empty selector would match every cluster")
+}
+
+func validateMatchLabels(v *field.Violations, labels map[string]string) {
+	if len(labels) == 0 {
+		v.Add("must contain at least one label: an empty selector would match every cluster")
 	}
-	v.In("matchLabels").CheckLabels(s.MatchLabels)
+	v.CheckLabels(labels)
 }

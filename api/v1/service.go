@@ -17,7 +17,7 @@ type Service struct {
 	Metadata IntentMetadata `json:"metadata"`
 	// Most services need only a port and a list of clients. The following paragraphs describe special cases.
 	//
-	// Services without a mesh: with `serviceMesh: none`, no Istio objects are generated for the service or its clients,
+	// Services without a mesh: with `mesh: none`, no Istio objects are generated for the service or its clients,
 	// and the bundle contains Kubernetes objects instead. Clients call {serviceName}.{namespace}, and the global name
 	// has no effect.
 	//
@@ -36,7 +36,7 @@ type Service struct {
 	// paths therefore allows all traffic to the ports that the rule lists. If such a rule lists no ports, it allows
 	// nothing. A deny rule closes whole ports.
 	//
-	// Services without sidecars: with `management.sidecarProxy: no`, the service is called without mutual TLS, and only
+	// Services without sidecars: with `mesh: no-proxy`, the service is called without mutual TLS, and only
 	// from within its own cluster, because nothing would terminate the mutual TLS of cross-cluster calls. Caller
 	// identities are not verified. If the service restricts its clients' calls, the status reports that the restriction
 	// has no effect, and the bundle contains a NetworkPolicy as described above.
@@ -45,15 +45,24 @@ type Service struct {
 	// merged. The merged service combines their ports, clients, routes and settings for callers outside the mesh. A
 	// client may call only the ports of the service that declares the client. If any of the services restricts its
 	// callers, all of them do, except those with `authorization: open`. A port uses mutual TLS only if one of the
-	// services requests it, as `management.tlsType` does by default. If two of the services contradict each other, the
+	// services requests it, as `tlsMode` does by default. If two of the services contradict each other, the
 	// write is rejected, and the error names the other service and the field.
 	Spec ServiceDocumentSpec `json:"spec"`
 	Exported
 }
 
 // ServiceDocumentSpec is the spec of a [Service]. The planner reads the clients and routes as separate objects, so
-// they are not part of [ServiceSpec].
+// they are not part of [ServiceSpec]. Nor is the shorthand for a single port.
 type ServiceDocumentSpec struct {
+	// The Kubernetes Service port that clients call, such as 8080. Specify either this field, or `ports`.
+	Port int `json:"port,omitempty" jsonschema:"minimum=1,maximum=65535"`
+	// The protocol of `port`: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP (case-insensitive).
+	// UDP requires `mesh: none`, because sidecars do not proxy UDP. Defaults to TCP. It is required with
+	// `expose`, and if the document has rules, routes or settings that only work for HTTP.
+	Protocol Protocol `json:"protocol,omitempty" jsonschema:"minLength=1"`
+	// The pod port that the Kubernetes Service forwards `port` to. If omitted, allow rules that apply only to this port
+	// assume that the pod port equals `port`, and deny rules apply to every port that could be the target.
+	TargetPort int `json:"targetPort,omitempty" jsonschema:"minimum=1,maximum=65535"`
 	ServiceSpec
 	// The apps that may call the service. A client that is given only as a name may make all calls.
 	Clients []ClientEntry `json:"clients,omitempty"`
@@ -73,6 +82,28 @@ type ServiceDocumentSpec struct {
 	Routes []RouteEntry `json:"routes,omitempty"`
 }
 
+// Service returns the spec without the entries, and with a single port as a list. It shares its other values with s.
+func (s *ServiceDocumentSpec) Service() *ServiceSpec {
+	service := s.ServiceSpec
+	if len(service.Ports) == 0 {
+		service.Ports = []ServicePort{{Port: s.Port, Protocol: s.Protocol, TargetPort: s.TargetPort}}
+	}
+	return &service
+}
+
+// SetPorts replaces the ports, and uses the shorthand for a single port without a name.
+func (s *ServiceDocumentSpec) SetPorts(ports []ServicePort) {
+	var single ServicePort
+	if len(ports) == 1 && ports[0].Name == "" {
+		single = ports[0]
+		ports = nil
+	}
+	s.Port = single.Port
+	s.Protocol = single.Protocol
+	s.TargetPort = single.TargetPort
+	s.Ports = ports
+}
+
 // ServiceSpec describes a service that others may call.
 //
 // Several service intents may describe the same service. By default, a field applies only to the intent that
@@ -88,17 +119,10 @@ type ServiceSpec struct {
 	Labels map[string]string `json:"labels,omitempty" jsonschema_extras:"minProperties=1"`
 	// The name of the Kubernetes Service in the group's namespace. Defaults to the document's name.
 	ServiceName string `json:"serviceName,omitempty" jsonschema:"minLength=1"`
-	// The Kubernetes Service port that clients call, such as 8080.
-	Port int `json:"port" jsonschema:"minimum=1,maximum=65535"`
-	// The port's protocol: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP (case-insensitive).
-	// UDP requires `serviceMesh: none`, because sidecars do not proxy UDP. Defaults to TCP. It is required with
-	// `externalSupport`, and if the document has rules, routes or settings that only work for HTTP.
-	Protocol Protocol `json:"protocol,omitempty" jsonschema:"minLength=1"`
-	// The pod port that the Kubernetes Service forwards `port` to. If omitted, allow rules that apply only to this port
-	// assume that the pod port equals `port`, and deny rules apply to every port that could be the target.
-	TargetPort int `json:"targetPort,omitempty" jsonschema:"minimum=1,maximum=65535"`
-	// Additional ports of the Kubernetes Service, besides `port`.
-	Ports []ServicePort `json:"ports,omitempty" max:"32"`
+	// All ports of the Kubernetes Service that clients call. For a single port, you can write `port`, `protocol` and
+	// `targetPort` instead. The order matters: `expose` uses the first suitable port, and `meshwright why` defaults to
+	// the first port.
+	Ports []ServicePort `json:"ports,omitempty" max:"33"`
 	// Additional TCP ports on the pods that are open to every caller, including callers without a sidecar. A typical
 	// example is a metrics port. If the service requires mutual TLS, all other pod ports require it too. If the service
 	// has clients, those other ports admit only the clients.
@@ -109,19 +133,20 @@ type ServiceSpec struct {
 	GlobalName string `json:"globalName,omitempty"`
 	// Exposes the service to clients outside the mesh, through every ingress gateway of the clusters that run it.
 	// Ingress gateways are the gateways with `role: ingress` in the cluster record. All paths become reachable. If
-	// the app has its own gateway routes, declare a client with `ingressGateway` instead.
+	// the app has its own gateway routes, declare a client with `ingressGateway` instead. With `expose: {}`, outside clients
+	// call the global name.
 	//
 	// The gateway port depends on the protocol:
 	//
-	// - HTTP services use the gateway's `http` port, or its `https` port if `external.externalCerts` is set.
+	// - HTTP services use the gateway's `http` port, or its `https` port if `tls` is set.
 	// - TLS and HTTPS services use the `https` port and are selected by server name (SNI). The gateway does not
 	//   terminate their TLS.
-	// - TCP, MONGO, MYSQL and REDIS services use the service's own port number. If `external.externalCerts` is set,
+	// - TCP, MONGO, MYSQL and REDIS services use the service's own port number. If `tls` is set,
 	//   they use the `https` port and are selected by server name.
 	//
 	// On a gateway's `http` and `https` ports, a host name routes to a single service port: the first port of the
 	// service whose protocol these gateway ports support. The status lists any ports that are unreachable. Two services
-	// on one cluster can't use the same host name and `external.pathPrefix` on the same gateway port, or the same TCP
+	// on one cluster can't use the same host name and `pathPrefix` on the same gateway port, or the same TCP
 	// port.
 	//
 	// The following restrictions apply unless `authorization` is open or audit. If `jwt` is set, outside callers must
@@ -131,18 +156,25 @@ type ServiceSpec struct {
 	// If the cluster record has `dns` settings, the host name is published in DNS. With the provider rfc2136, the hub
 	// publishes it. Otherwise the bundle contains a DNSEndpoint for the cluster's external-dns, and clusters that share
 	// a zone use different set identifiers.
-	ExternalSupport bool `json:"externalSupport,omitempty"`
-	// The host name that clients outside the mesh use, such as shop.example.com. Defaults to the global name, and has
-	// no effect without `externalSupport`. An HTTP service may use a wildcard such as `*.example.com`, which matches
-	// the hosts that no other service claims. Two wildcards on one cluster can't overlap.
-	ExternalName string `json:"externalName,omitempty"`
-	// Whether the service is part of the Istio mesh. With `none`, only Kubernetes objects are generated, and they are
-	// delivered in the bundle. See the description of `spec`.
-	ServiceMesh string `json:"serviceMesh,omitempty" jsonschema:"enum=istio,enum=none,default=istio"`
-	// Whether the service's pods have sidecars, and which kind of TLS callers use.
-	Management *Management `json:"management,omitempty"`
-	// Settings for clients outside the mesh. They have no effect without `externalSupport`.
-	External *External `json:"external,omitempty"`
+	Expose *Expose `json:"expose,omitempty"`
+	// How much of the mesh the service uses. See the description of `spec`.
+	//
+	// - `full`: the pods have sidecars, or are in ambient mode.
+	// - `no-proxy`: the pods have neither, but their callers are in the mesh. The service is called without mutual TLS,
+	//   and only from within its own cluster.
+	// - `none`: only Kubernetes objects are generated, and they are delivered in the bundle.
+	Mesh Mesh `json:"mesh,omitempty" jsonschema:"enum=full,enum=no-proxy,enum=none,default=full,minLength=1"`
+	// The kind of TLS that callers' proxies use, as in a DestinationRule. It can't be set with `mesh: none`.
+	//
+	// - Omitted: the service requires mutual TLS, unless it has `mesh: no-proxy`. Callers in its cluster usually rely on
+	//   Istio's auto mTLS, which sends plain text to an endpoint without a sidecar.
+	// - `ISTIO_MUTUAL`: the callers' sidecars also insist on mutual TLS.
+	// - `SIMPLE`: callers' sidecars originate TLS to the service within its cluster, except on TLS and HTTPS ports, where
+	//   the calling apps use TLS themselves. The service's certificate must be valid for its global name or Kubernetes
+	//   name, and be signed by a CA that the sidecar image trusts. These calls carry no caller identity, and a sidecar in
+	//   front of the service refuses them on HTTP ports.
+	// - `DISABLE`: calls within the service's cluster use plain text, and carry no caller identity.
+	TLSMode TLSMode `json:"tlsMode,omitempty" jsonschema:"enum=ISTIO_MUTUAL,enum=SIMPLE,enum=DISABLE,minLength=1"`
 	// Set this if the Kubernetes Service is headless. Within a cluster that runs the service, clients can call an
 	// individual instance by its Kubernetes name, {instance}.{serviceName}.{namespace}. The global name routes to any
 	// instance, from any cluster. Clients can't address a specific instance on another cluster.
@@ -172,11 +204,16 @@ type ServiceSpec struct {
 	//   `clients` would refuse. This mode can't be combined with `jwt`.
 	// - `open`: anyone may call.
 	Authorization string `json:"authorization,omitempty" jsonschema:"enum=clients,enum=audit,enum=open,default=clients"`
+	// With `cidrs`, callers from outside the mesh are admitted only if they match a client's `cidrs`. This restriction
+	// always applies while any client has `cidrs`. If this field is set and no client has `cidrs`, all outside callers
+	// are refused. A write that removes an exposed service's last `cidrs` sets this field automatically, unless the same
+	// transaction also writes the service.
+	OutsideCallers OutsideCallers `json:"outsideCallers,omitempty" jsonschema:"enum=cidrs,minLength=1"`
 	// Whether the service's pods within one cluster may call each other, on all ports. Defaults to `allow` if the app
 	// has a dedicated service account. Defaults to `deny` if the service account is unknown, is `default`, or is shared
 	// with another app. If the app is declared as a client of its own service, then by default only that client's rules
 	// apply.
-	Peers string `json:"peers,omitempty" jsonschema:"enum=allow,enum=deny"`
+	CallsBetweenReplicas string `json:"callsBetweenReplicas,omitempty" jsonschema:"enum=allow,enum=deny"`
 	// Makes policies list the trust domain of every cluster that may call, instead of using a pattern.
 	//
 	// By default, for a client that is placed by labels, a pattern such as `shop-*` replaces eight or more numbered
@@ -190,44 +227,60 @@ type ServiceSpec struct {
 	//
 	// A call with a token from any other issuer is refused. By default, a token is optional. A call requires a token if
 	// every allow rule that could admit it sets `users`. Calls from outside the mesh usually also
-	// require a token (see `externalSupport`).
+	// require a token (see `expose`).
 	//
 	// Specify the issuer's public keys inline in `jwks`, or by URL in `jwksUri`. The hub fetches `jwksUri` periodically
 	// and delivers the keys with the configuration. If a fetch fails, the status reports a problem and the last good
 	// keys stay in use. If the URL's host is a Kubernetes Service name (NAME.NAMESPACE.svc), each cluster's istiod
 	// fetches the keys instead.
 	JWT []JWTRule `json:"jwt,omitempty" max:"32"`
+	// Data that only EMCO's API needs.
+	EMCO EMCOService `json:"emco,omitzero"`
 }
 
-// ServicePort is an additional port of a service.
+// ServicePort is a port of a service.
 type ServicePort struct {
 	// The port's name in the generated objects.
 	Name string `json:"name,omitempty"`
 	// The Kubernetes Service port that clients call.
 	Port int `json:"port" jsonschema:"minimum=1,maximum=65535"`
 	// The port's protocol: HTTP, HTTP2, GRPC, GRPC-WEB, HTTPS, TLS, TCP, MONGO, MYSQL, REDIS or UDP (case-insensitive).
-	// UDP requires `serviceMesh: none`, because sidecars do not proxy UDP. It has the same default as the service's
+	// UDP requires `mesh: none`, because sidecars do not proxy UDP. It has the same default as the service's
 	// `protocol`.
 	Protocol Protocol `json:"protocol,omitempty" jsonschema:"minLength=1"`
 	// The pod port that the Kubernetes Service forwards this port to.
 	TargetPort int `json:"targetPort,omitempty" jsonschema:"minimum=1,maximum=65535"`
 }
 
-// Management configures how a service is reached inside the mesh.
-type Management struct {
-	// Whether the service's pods have sidecars. With `no`, the service is called without mutual TLS, and only from
-	// within its own cluster. See the description of `spec`.
-	SidecarProxy string `json:"sidecarProxy,omitempty" jsonschema:"enum=yes,enum=no,default=yes"`
-	// The kind of TLS that callers use. Defaults to MUTUAL, or to NONE if there is no sidecar to terminate TLS. With
-	// SIMPLE, callers' sidecars originate TLS to the service within its cluster, except on TLS and HTTPS ports, where
-	// the calling apps use TLS themselves. The service's certificate must then be valid for its global name or
-	// Kubernetes name, and be signed by a CA that the sidecar image trusts. SIMPLE calls carry no caller identity, and
-	// a sidecar in front of the service refuses them on HTTP ports.
-	//
-	// If this field is omitted, callers in the service's cluster usually rely on Istio's auto mTLS, which sends plain text
-	// to an endpoint without a sidecar. Specify MUTUAL to make the callers' sidecars insist on mutual TLS.
-	TLSType string `json:"tlsType,omitempty" jsonschema:"enum=MUTUAL,enum=SIMPLE,enum=NONE"`
-}
+// Mesh says how much of the mesh a service uses.
+type Mesh string
+
+// The values of [ServiceSpec.Mesh].
+const (
+	MeshFull    Mesh = "full"
+	MeshNoProxy Mesh = "no-proxy"
+	MeshNone    Mesh = "none"
+)
+
+// TLSMode is the kind of TLS on a connection. The values are those of Istio's ClientTLSSettings.
+// See https://istio.io/latest/docs/reference/config/networking/destination-rule/#ClientTLSSettings-TLSmode.
+type TLSMode string
+
+// The values of [ServiceSpec.TLSMode].
+const (
+	TLSIstioMutual TLSMode = "ISTIO_MUTUAL"
+	TLSSimple      TLSMode = "SIMPLE"
+	TLSDisable     TLSMode = "DISABLE"
+)
+
+// TLSMutual is mutual TLS with the user's own certificates. Only connections that enter or leave the mesh use it.
+const TLSMutual TLSMode = "MUTUAL"
+
+// OutsideCallers restricts the callers from outside the mesh.
+type OutsideCallers string
+
+// OutsideCIDRs is the only value of [ServiceSpec.OutsideCallers].
+const OutsideCIDRs OutsideCallers = "cidrs"
 
 // JWTRule is an issuer of end-user tokens that the service accepts.
 type JWTRule struct {
@@ -243,21 +296,13 @@ type JWTRule struct {
 	ForwardOriginalToken bool `json:"forwardOriginalToken,omitempty"`
 }
 
-// The values of Management.TLSType.
-const (
-	TLSMutual = "MUTUAL"
-	TLSSimple = "SIMPLE"
-	TLSNone   = "NONE"
-)
-
-// AllPorts returns all ports of the service, each with a name.
+// AllPorts returns a copy of the service's ports, each with a name.
 func (s *ServiceSpec) AllPorts() []ServicePort {
-	ports := []ServicePort{{Name: PortName(s.Protocol, s.Port), Port: s.Port, Protocol: s.Protocol, TargetPort: s.TargetPort}}
-	for _, p := range s.Ports {
+	ports := slices.Clone(s.Ports)
+	for i, p := range ports {
 		if p.Name == "" {
-			p.Name = PortName(p.Protocol, p.Port)
+			ports[i].Name = PortName(p.Protocol, p.Port)
 		}
-		ports = append(ports, p)
 	}
 	return ports
 }
@@ -270,38 +315,32 @@ func PortName(p Protocol, port int) string {
 
 // IsHTTP reports whether any port of the service speaks HTTP.
 func (s *ServiceSpec) IsHTTP() bool {
-	return slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return p.Protocol.IsHTTP() })
+	return slices.ContainsFunc(s.Ports, func(p ServicePort) bool { return p.Protocol.IsHTTP() })
 }
 
-// TLSMode returns the TLS type of the service. The default is MUTUAL, or NONE
-// if the service has no proxy to terminate it.
-func (s *ServiceSpec) TLSMode() string {
+// EffectiveTLSMode returns the kind of TLS that the service's callers use. The default is ISTIO_MUTUAL, or DISABLE if the
+// service has no proxy to terminate it. An omitted mode is not filled in, because it also allows Istio's auto mTLS.
+func (s *ServiceSpec) EffectiveTLSMode() TLSMode {
 	switch {
-	case s.Management != nil && s.Management.TLSType != "":
-		return s.Management.TLSType
+	case s.TLSMode != "":
+		return s.TLSMode
 	case s.HasSidecar():
-		return TLSMutual
+		return TLSIstioMutual
 	}
-	return TLSNone
+	return TLSDisable
 }
 
 // Normalize converts values to their canonical form, and fills in defaults.
 func (s *ServiceSpec) Normalize() {
 	s.Authorization = cmp.Or(s.Authorization, AuthorizeClients)
-	s.Protocol = Protocol(strings.ToUpper(string(s.Protocol)))
 	for i := range s.Ports {
 		s.Ports[i].Protocol = Protocol(strings.ToUpper(string(s.Ports[i].Protocol)))
 	}
 	s.GlobalName = strings.ToLower(s.GlobalName)
-	s.ExternalName = strings.ToLower(s.ExternalName)
-	if s.External != nil {
-		s.External.PathPrefix = strings.TrimSuffix(s.External.PathPrefix, "/")
-	}
-	s.ServiceMesh = cmp.Or(strings.ToLower(s.ServiceMesh), "istio")
-	if m := s.Management; m != nil {
-		m.TLSType = strings.ToUpper(m.TLSType)
-		m.SidecarProxy = strings.ToLower(m.SidecarProxy)
-	}
+	s.Expose.normalize()
+	s.EMCO.UnusedExpose.normalize()
+	s.Mesh = cmp.Or(Mesh(strings.ToLower(string(s.Mesh))), MeshFull)
+	s.TLSMode = TLSMode(strings.ToUpper(string(s.TLSMode)))
 	s.TrafficPolicy.Normalize()
 }
 
@@ -310,27 +349,20 @@ func (s *ServiceSpec) Validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(s.App))
 	v.In("labels").CheckPodLabels(s.Labels)
 	v.In("serviceName").Check(field.CheckDNSLabel(s.ServiceName))
-	v.In("port").Check(field.CheckPort(s.Port))
-	v.In("protocol").Check(checkProtocol(s.Protocol))
-	if s.TargetPort != 0 {
-		v.In("targetPort").Check(field.CheckPort(s.TargetPort))
-	}
 	s.validatePorts(v.In("ports"))
 	s.validateOpenPorts(v.In("openPorts"))
 	if s.GlobalName != "" {
 		v.In("globalName").Check(field.CheckFullHost(s.GlobalName))
 	}
-	s.validateExternalName(v.In("externalName"))
-	v.In("serviceMesh").OneOf(s.ServiceMesh, "istio", "none")
+	v.In("mesh").OneOf(string(s.Mesh), string(MeshFull), string(MeshNoProxy), string(MeshNone))
 	v.In("authorization").OneOf(s.Authorization, "", AuthorizeClients, AuthorizeAudit, AuthorizeOpen)
-	v.In("peers").OneOf(s.Peers, "", PeersAllow, PeersDeny)
-	if m := s.Management; m != nil {
-		v.In("management").In("sidecarProxy").OneOf(m.SidecarProxy, "", "yes", "no")
-		v.In("management").In("tlsType").OneOf(m.TLSType, "", TLSMutual, TLSSimple, TLSNone)
+	v.In("outsideCallers").OneOf(string(s.OutsideCallers), "", string(OutsideCIDRs))
+	v.In("callsBetweenReplicas").OneOf(s.CallsBetweenReplicas, "", ReplicasAllow, ReplicasDeny)
+	v.In("tlsMode").OneOf(string(s.TLSMode), "", string(TLSIstioMutual), string(TLSSimple), string(TLSDisable))
+	if s.Expose != nil {
+		s.validateExpose(v.In("expose"))
 	}
-	if s.External != nil {
-		s.validateExternal(v.In("external"))
-	}
+	s.validateEMCO(v.In("emco"))
 	s.TrafficPolicy.Validate(v.In("trafficPolicy"))
 	s.Scope.validate(v.In("scope"))
 	s.ValidateScope(v)
@@ -352,8 +384,11 @@ func (s *ServiceSpec) validatePorts(v *field.Violations) {
 		port int
 		udp  bool
 	}
-	numbers := map[transport]bool{{s.Port, s.Protocol == "UDP"}: true}
-	names := map[string]bool{PortName(s.Protocol, s.Port): true}
+	if len(s.Ports) == 0 {
+		v.Add("must list at least one port")
+	}
+	numbers := map[transport]bool{}
+	names := map[string]bool{}
 	for i, p := range s.Ports {
 		at := v.At(i)
 		if p.Name != "" {
@@ -384,7 +419,7 @@ func (s *ServiceSpec) validateOpenPorts(v *field.Violations) {
 	for i, port := range s.OpenPorts {
 		v.At(i).Check(field.CheckPort(port))
 		if slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return p.PodPort() == port }) {
-			v.At(i).Add("pod port %d is one of the service's target ports: to open it, set authorization to open and management.tlsType to NONE",
+			v.At(i).Add("pod port %d is one of the service's target ports: to open it, set authorization to open and tlsMode to DISABLE",
 				port)
 		}
 	}
@@ -406,42 +441,35 @@ func (j *JWTRule) validate(v *field.Violations) {
 }
 
 // IsInMesh reports whether the service's traffic goes through the mesh's proxies.
-func (s *ServiceSpec) IsInMesh() bool { return s.ServiceMesh != "none" }
+func (s *ServiceSpec) IsInMesh() bool { return s.Mesh != MeshNone }
 
 // HasSidecar reports whether the service's pods have a proxy. Only a proxy can
 // terminate mutual TLS, read HTTP and identify a caller.
 func (s *ServiceSpec) HasSidecar() bool {
-	return s.IsInMesh() && (s.Management == nil || s.Management.SidecarProxy != "no")
+	return s.IsInMesh() && s.Mesh != MeshNoProxy
 }
 
 // validateMesh rejects fields that require a proxy if the service has none, and protocols that proxies don't
 // support.
 func (s *ServiceSpec) validateMesh(v *field.Violations) {
-	if s.IsInMesh() {
-		const udp = "UDP is not supported by the mesh's proxies: use serviceMesh none"
-		if s.Protocol == "UDP" {
-			v.In("protocol").Add(udp)
+	for i, p := range s.Ports {
+		if p.Protocol == "UDP" && s.IsInMesh() {
+			v.In("ports").At(i).In("protocol").Add("UDP is not supported by the mesh's proxies: use mesh none")
 		}
-		for i, p := range s.Ports {
-			if p.Protocol == "UDP" {
-				v.In("ports").At(i).In("protocol").Add(udp)
-			}
-		}
-	} else if s.ExternalSupport {
-		v.In("externalSupport").Add("requires the mesh's ingress gateway: use serviceMesh istio")
 	}
 	if s.HasSidecar() {
 		return
 	}
-	remedy := "omit management.sidecarProxy"
-	if !s.IsInMesh() {
-		remedy = "use serviceMesh istio"
+	if s.Expose != nil && !s.IsInMesh() {
+		v.In("expose").Add("requires the mesh's ingress gateway: use mesh full or no-proxy")
 	}
-	if s.Management != nil && s.Management.TLSType == TLSMutual {
-		v.In("management").In("tlsType").Add("%s requires a sidecar to terminate TLS: %s, or specify NONE", TLSMutual, remedy)
+	if s.TLSMode != "" && !s.IsInMesh() {
+		v.In("tlsMode").Add("has no effect with mesh none: remove it, or use mesh full")
+	} else if s.TLSMode == TLSIstioMutual {
+		v.In("tlsMode").Add("%s requires a proxy to terminate TLS: use mesh full, or remove tlsMode", TLSIstioMutual)
 	}
 	if len(s.JWT) > 0 {
-		v.In("jwt").Add("requires a sidecar to verify tokens: %s", remedy)
+		v.In("jwt").Add("requires a proxy to verify tokens: use mesh full")
 	}
 }
 
@@ -460,10 +488,10 @@ const (
 	AuthorizeOpen    = "open"    // anyone may call
 )
 
-// The values of ServiceSpec.Peers, which says whether the pods of a service may call each other.
+// The values of ServiceSpec.CallsBetweenReplicas.
 const (
-	PeersAllow = "allow"
-	PeersDeny  = "deny"
+	ReplicasAllow = "allow"
+	ReplicasDeny  = "deny"
 )
 
 // PodPort returns the pod port that p targets: TargetPort if it is set, and otherwise Port.

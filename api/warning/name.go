@@ -199,9 +199,9 @@ const (
 	DNSNameNotPublished Name = "DNSNameNotPublished"
 	// EgressGatewayMissing means that calls can't leave a cluster, because it has no usable egress gateway.
 	EgressGatewayMissing Name = "EgressGatewayMissing"
-	// ExternalCertsIgnored means that a service's external certificates are not used, because the service terminates TLS
+	// ExposeTLSIgnored means that a service's external certificates are not used, because the service terminates TLS
 	// itself.
-	ExternalCertsIgnored Name = "ExternalCertsIgnored"
+	ExposeTLSIgnored Name = "ExposeTLSIgnored"
 	// IngressGatewayMissing means that callers outside the mesh can't reach a service, because its cluster has no ingress
 	// gateway.
 	IngressGatewayMissing Name = "IngressGatewayMissing"
@@ -535,7 +535,7 @@ var Names = []Name{
 	KubernetesNameStaysLocal, ManualForwardingRequired, PassthroughAtGateway, RemoteCallsNeedSidecar,
 	TrustDomainListLong,
 
-	DNSAddressOmitted, DNSNameNotPublished, EgressGatewayMissing, ExternalCertsIgnored, IngressGatewayMissing,
+	DNSAddressOmitted, DNSNameNotPublished, EgressGatewayMissing, ExposeTLSIgnored, IngressGatewayMissing,
 	PortNotExposed, SharedHostIncomplete,
 
 	IdleTimeoutCapped, LoadBalancingIgnored, LocalityWeightsIgnored, MirrorIgnored, RouteClientIgnored, RouteShadowsOther,

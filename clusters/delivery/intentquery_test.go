@@ -55,7 +55,7 @@ func TestRareConditionsWithoutObjects(t *testing.T) {
 		"no clients": func(r *rig) {
 			spec := fleettest.ServiceSpec(0)
 			spec.Authorization = v1.AuthorizeOpen
-			spec.Management = &v1.Management{SidecarProxy: "no"}
+			spec.Mesh = v1.MeshNoProxy
 			r.MustApply(r.t, fleettest.RemoveOp(clientPath), fleettest.PutOp(r.t, servicePath, spec))
 		},
 	} {

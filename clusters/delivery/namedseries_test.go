@@ -122,7 +122,7 @@ func TestNamedSeries(t *testing.T) {
 		}},
 		{"an outside host", func(c *reportingChain) {
 			c.put(fleettest.ChainGroup+"/external-services/central-0",
-				&v1.ExternalServiceSpec{App: "local-0", ExternalServiceName: "pay.example", Port: 8080, Protocol: "HTTP"})
+				&v1.ExternalServiceSpec{App: "local-0", Host: "pay.example", Port: 8080, Protocol: "HTTP"})
 			outside := toCenter
 			outside.Host = "pay.example"
 			c.fail(shops, outside)
@@ -154,7 +154,7 @@ func TestOutagesAtIngress(t *testing.T) {
 			c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(i), &record, "tier", "dc"))
 		}
 		spec := fleettest.ChainServiceSpec("central-0")
-		spec.ExternalSupport, spec.ExternalName = true, "shop.example"
+		spec.Expose = &v1.Expose{Hosts: []string{"shop.example"}}
 		c.put(fleettest.ChainService("central-0"), spec)
 		if isPlacedAsApp { // as for a central ingress, which calls a service of the shops
 			group := &intent.GroupRef{Project: "retail", Group: "gateways"}

@@ -127,7 +127,7 @@ func TestCacheAcrossWrites(t *testing.T) {
 	acknowledge(t, m, report(center, facts, fleettest.Epoch.Add(time.Second))...)
 
 	record, spec := fleettest.ClusterSpec(0), fleettest.CopySpec(service, m.State().Get(service).ServiceSpec())
-	record.Istio, spec.TargetPort = &v1.IstioInstall{Revision: "canary"}, 9090
+	record.Istio, spec.Ports[0].TargetPort = &v1.IstioInstall{Revision: "canary"}, 9090
 	group := fleettest.CopySpec(service.Group(), m.State().Get(service.Group()).GroupSpec())
 	group.ServiceAccounts = map[string]string{"server": "server"}
 	evaluate := func(cache *health.Cache) []response.ClusterFinding {

@@ -98,7 +98,7 @@ func (c *callee) describeCaller(group intent.Path, app string) string {
 func (n *needs) newCallee(st *state.State, o *intent.Object) *callee {
 	c := &callee{Object: o, namespace: st.Namespace(o.Path)}
 	if spec, isExternal := o.Spec.(*v1.ExternalServiceSpec); isExternal {
-		c.globalName = spec.ExternalServiceName
+		c.globalName = spec.Host
 		return c
 	}
 	spec := o.ServiceSpec()

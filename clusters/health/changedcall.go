@@ -139,7 +139,7 @@ func appOfService(service *intent.Object) appName {
 
 func matchExternalCall(st *state.State, service *intent.Object, c failedCall) *changedCall {
 	spec := service.ExternalServiceSpec()
-	if c.Host != spec.ExternalServiceName || c.reporterApp != (appName{service.Path.Group(), spec.App}) {
+	if c.Host != spec.Host || c.reporterApp != (appName{service.Path.Group(), spec.App}) {
 		return nil
 	}
 	c.service = service.Path

@@ -94,7 +94,7 @@ type facts struct {
 
 func newStore(t testing.TB, change func(*intents)) *fleettest.MemoryStore {
 	i := &intents{server: fleettest.ClusterSpec(0), client: fleettest.ClusterSpec(1), group: fleettest.GroupSpec("shop", 0, 1), service: fleettest.ServiceSpec(0)}
-	i.group.ServiceAccounts, i.service.TargetPort = map[string]string{"server": "server"}, 8080
+	i.group.ServiceAccounts, i.service.Ports[0].TargetPort = map[string]string{"server": "server"}, 8080
 	if change != nil {
 		change(i)
 	}
@@ -113,7 +113,7 @@ func TestFindings(t *testing.T) {
 	migrating := func(i *intents) { local(i); i.group.DataPlane = v1.Mixed }
 	otherDomain := func(i *intents) { i.client.TrustDomain = "b.example" }
 	nodePort := func(i *intents) { i.server.Gateways[0].Ports = &v1.GatewayPorts{TLS: 31443} }
-	noTargetPort := func(i *intents) { i.service.TargetPort = 0 }
+	noTargetPort := func(i *intents) { i.service.Ports[0].TargetPort = 0 }
 	isOpen := func(i *intents) { i.service.Authorization = v1.AuthorizeOpen }
 	onlyGET := fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/rules/get", &v1.ClientRuleSpec{Action: v1.Allow, Paths: []string{}, Methods: []string{"GET"}})
 	migratingWithRule := func(i *intents) { migrating(i); i.more = []intent.Op{onlyGET} }
@@ -134,7 +134,7 @@ func TestFindings(t *testing.T) {
 	}
 	ingress := func(i *intents) {
 		local(i)
-		i.server.Gateways[0].Role, i.service.ExternalSupport, i.service.ExternalName = v1.Ingress, true, "shop.example"
+		i.server.Gateways[0].Role, i.service.Expose = v1.Ingress, &v1.Expose{Hosts: []string{"shop.example"}}
 	}
 	withPort := func(port, target int) func(*facts) {
 		return func(f *facts) {
@@ -190,7 +190,7 @@ func TestFindings(t *testing.T) {
 	}
 	exposed := func(i *intents) {
 		bothGateways(i)
-		i.service.ExternalSupport, i.service.ExternalName = true, "shop.example"
+		i.service.Expose = &v1.Expose{Hosts: []string{"shop.example"}}
 	}
 	forwardsTo8080 := func(f *facts) {
 		for _, w := range f.k.Workloads {
@@ -253,10 +253,10 @@ func TestFindings(t *testing.T) {
 		{"an audited service in a closed namespace", func(i *intents) { i.group.Undeclared, i.service.Authorization = "deny", v1.AuthorizeAudit }, func(*facts) {}},
 		{"a client in a closed namespace that doesn't capture IPv6", func(i *intents) { i.group.Undeclared = "deny" }, uncaptured},
 		{"a client that doesn't capture its IPv6 virtual addresses", dualStackClient, func(f *facts) { enableDualStack(f.client); f.caller.Pods[0].HasUncapturedIPv6 = true }},
-		{"an exposed TCP port that the gateway lacks", func(i *intents) { exposed(i); i.service.Protocol = "TCP" }, func(*facts) {}},
+		{"an exposed TCP port that the gateway lacks", func(i *intents) { exposed(i); i.service.Ports[0].Protocol = "TCP" }, func(*facts) {}},
 		{"an HTTP port that the gateway lacks", func(i *intents) { exposed(i); i.server.Gateways[1].Ports = &v1.GatewayPorts{HTTP: 8000} }, func(*facts) {}},
 		{"an HTTP port that is the gateway's pod port", func(i *intents) { exposed(i); i.server.Gateways[1].Ports = &v1.GatewayPorts{HTTP: 8080} }, forwardsTo8080},
-		{"an exposed TCP port that is only the gateway's pod port", func(i *intents) { exposed(i); i.service.Protocol = "TCP" }, forwardsTo8080},
+		{"an exposed TCP port that is only the gateway's pod port", func(i *intents) { exposed(i); i.service.Ports[0].Protocol = "TCP" }, forwardsTo8080},
 		{"an unused HTTPS port that the gateway lacks", func(i *intents) { exposed(i); i.server.Gateways[1].Ports = &v1.GatewayPorts{HTTPS: 8443} }, func(*facts) {}},
 		{"another network", nil, func(f *facts) { f.k.Network = "" }},
 		{"a clock that is ahead", nil, func(f *facts) { f.clockSkew = 5 * time.Minute }},
@@ -300,7 +300,7 @@ func TestFindings(t *testing.T) {
 			local(i)
 			i.server.Gateways[0].Role = v1.Egress
 			i.more = []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0)+"/external-services/pay",
-				&v1.ExternalServiceSpec{App: "server", ExternalServiceName: "pay.example", Port: 443, Protocol: "TLS", EgressGateway: true})}
+				&v1.ExternalServiceSpec{App: "server", Host: "pay.example", Port: 443, Protocol: "TLS", EgressGateway: true})}
 		}, func(f *facts) { f.gateway.HasReadyPod = false }},
 
 		{"no pods", nil, func(f *facts) { f.service.Pods, f.caller.Pods = nil, nil }},
@@ -315,7 +315,7 @@ func TestFindings(t *testing.T) {
 		{"no sidecars", nil, func(f *facts) {
 			f.k.Namespaces[0].Injection, f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = "", "", ""
 		}},
-		{"no sidecars, as intended", func(i *intents) { local(i); i.service.Management = &v1.Management{SidecarProxy: "no"} }, func(f *facts) { f.service.Pods[0].DataPlane = "" }},
+		{"no sidecars, as intended", func(i *intents) { local(i); i.service.Mesh = v1.MeshNoProxy }, func(f *facts) { f.service.Pods[0].DataPlane = "" }},
 		{"sidecars in ambient mode", func(i *intents) { local(i); i.group.Placements[0].DataPlane = v1.Ambient }, func(*facts) {}},
 		{"both data planes", func(i *intents) { i.group.Placements[0].DataPlane = v1.Mixed }, func(f *facts) { f.service.Pods[0].DataPlane = v1.Ambient }},
 		{"no HBONE, and no ambient mode", local, func(f *facts) { f.service.Pods[0].AcceptsHBONE = false }},
@@ -364,8 +364,8 @@ func TestFindings(t *testing.T) {
 		{"a port name that the pods lack", nil, func(f *facts) { f.service.Service.Ports[0].TargetPorts = []int{0} }},
 		{"a port without a protocol", nil, func(f *facts) { f.service.Service.Ports[0].Protocol = "" }},
 		{"a port with another protocol", nil, func(f *facts) { f.service.Service.Ports[0].Protocol = "TCP" }},
-		{"gRPC at a port for HTTP/1.1", func(i *intents) { i.service.Protocol = "GRPC" }, func(*facts) {}},
-		{"TCP at a port for HTTP", func(i *intents) { i.service.Protocol = "TCP" }, func(*facts) {}},
+		{"gRPC at a port for HTTP/1.1", func(i *intents) { i.service.Ports[0].Protocol = "GRPC" }, func(*facts) {}},
+		{"TCP at a port for HTTP", func(i *intents) { i.service.Ports[0].Protocol = "TCP" }, func(*facts) {}},
 		{"a port that bypasses the sidecar", nil, func(f *facts) { f.service.Service.Ports[0].BypassesProxy = true }},
 		{"a port that the intent closes", nil, withPort(443, 9443)},
 		{"a port that an open service closes to plaintext", isOpen, withPort(443, 9443)},
@@ -377,7 +377,7 @@ func TestFindings(t *testing.T) {
 		{"the sidecar's metrics port", nil, withPort(15020, 15020)},
 		{"a port that another intent of the service declares", func(i *intents) {
 			other := fleettest.ServiceSpec(0)
-			other.Port, other.TargetPort = 81, 9090
+			other.Ports[0].Port, other.Ports[0].TargetPort = 81, 9090
 			i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 1), other)}
 		}, withPort(81, 9090)},
 		{"a headless Service", nil, func(f *facts) { f.service.Service.IsHeadless = true }},

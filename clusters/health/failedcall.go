@@ -165,7 +165,7 @@ func (e *checks) matchOutgoing(st *state.State, c *failedCall, a *app) {
 		}
 	}
 	for _, o := range a.externalServices {
-		if spec := o.ExternalServiceSpec(); coversHost(spec.ExternalServiceName, c.hostIn(st)) && spec.Port == c.Port {
+		if spec := o.ExternalServiceSpec(); coversHost(spec.Host, c.hostIn(st)) && spec.Port == c.Port {
 			c.externalService = o.Path
 		}
 	}

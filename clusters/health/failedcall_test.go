@@ -65,8 +65,8 @@ func TestFailedCalls(t *testing.T) {
 	}
 	wildcard := func(i *intents) {
 		expose := func(s *v1.ServiceSpec, host, secret string) *v1.ServiceSpec {
-			s.ExternalSupport, s.ExternalName = true, host
-			s.External = &v1.External{ExternalCerts: &v1.Certificates{CredentialName: secret}}
+			s.Expose = &v1.Expose{Hosts: []string{host}}
+			s.Expose.TLS = &v1.Certificates{CredentialName: secret}
 			return s
 		}
 		i.server.Gateways = append(i.server.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: i.server.Gateways[0].Addresses})
@@ -203,7 +203,7 @@ func TestFailedCallsOfAnotherProject(t *testing.T) {
 
 		// The forger's pods also run a service of their own.
 		own := fleettest.ServiceSpec(1)
-		own.App, own.Labels, own.TargetPort = "client", map[string]string{"app": "client"}, 8080
+		own.App, own.Labels, own.Ports[0].TargetPort = "client", map[string]string{"app": "client"}, 8080
 		i.more = append(i.more, fleettest.PutOp(t, client.Group.Path()+"/services/own", own))
 	})
 	forger, facts := intent.Pods{Namespace: "office", Selector: "app=client"}, healthyFacts(m.State(), cluster)
@@ -228,7 +228,7 @@ func TestFailedCallsOfAnotherProject(t *testing.T) {
 func TestRecordsOfIngress(t *testing.T) {
 	m, cluster := newStore(t, func(i *intents) {
 		i.server.Gateways = append(i.server.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: i.server.Gateways[0].Addresses})
-		i.service.ExternalSupport, i.service.ExternalName = true, "shop.example"
+		i.service.Expose = &v1.Expose{Hosts: []string{"shop.example"}}
 	}), fleettest.ClusterPath(0)
 	gateway, facts := intent.Pods{Namespace: "istio-system", Selector: "istio=ingressgateway"}, healthyFacts(m.State(), cluster)
 	for _, host := range []string{"svc0.shop.svc.cluster.local", "vault.bank.svc.cluster.local"} {

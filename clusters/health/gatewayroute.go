@@ -65,7 +65,7 @@ func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
 		return slices.Contains(o.Destinations, c.kubernetesName)
 	})
 	hasExternalSupport := slices.ContainsFunc(r.intents.IntentsOfService(c.Object), func(service *intent.Object) bool {
-		return service.ServiceSpec().ExternalSupport
+		return service.ServiceSpec().IsExposed()
 	})
 	for _, g := range r.ingresses {
 		routes := filter(allRoutes, g.hasRoute)
@@ -86,8 +86,8 @@ func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
 			switch {
 			case isExposed:
 				out = append(out, newProblem(o, fromGateway, response.LevelWarning,
-					"To publish only its routes, remove externalSupport, and "+g.admissionFix(),
-					"routes calls from outside the mesh to %s, but externalSupport publishes the service regardless of those routes.",
+					"To publish only its routes, remove expose, and "+g.admissionFix(),
+					"routes calls from outside the mesh to %s, but expose publishes the service regardless of those routes.",
 					c.kubernetesName))
 			case !areRoutesAdmitted:
 				out = append(out, newProblem(o, fromGateway, response.LevelWarning,
@@ -110,7 +110,7 @@ func (r routingChecks) mayAdmitGateway(c *callee, g ingressGateway) bool {
 		return g.isRecorded || g.matches(recorded.Namespace, recorded.ServiceAccount)
 	})
 	for _, service := range r.intents.IntentsOfService(c.Object) {
-		admitsIngresses := service.ServiceSpec().ExternalSupport || r.intents.GatewayClient(service.Path) != nil
+		admitsIngresses := service.ServiceSpec().IsExposed() || r.intents.GatewayClient(service.Path) != nil
 		if !intent.RestrictsCallers(service) || (isIngress && admitsIngresses) {
 			return true
 		}

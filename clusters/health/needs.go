@@ -297,7 +297,7 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 		if a == nil {
 			continue
 		}
-		if spec.ExternalSupport {
+		if spec.IsExposed() {
 			a.viaGateway[v1.Ingress] = append(a.viaGateway[v1.Ingress], in.Path)
 		}
 		a.workloads = append(a.workloads, serviceWorkload(st, group, in))
@@ -398,7 +398,7 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 		openPorts:  spec.OpenPorts,
 		isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
 		isEnforced: spec.Authorization != v1.AuthorizeOpen && spec.Authorization != v1.AuthorizeAudit,
-		isStrict:   spec.HasSidecar() && spec.TLSMode() == v1.TLSMutual && !spec.IsAudited(),
+		isStrict:   spec.HasSidecar() && spec.EffectiveTLSMode() == v1.TLSIstioMutual && !spec.IsAudited(),
 		isAudited:  spec.IsAudited(),
 
 		hasGlobalName: spec.IsInMesh() && state.ServiceOfHost(st.Host(service)) == "",

@@ -68,7 +68,7 @@ func isGranted(project *v1.ProjectSpec, cluster *intent.Object, namespace string
 		return true
 	}
 	isListed := slices.Contains(project.Clusters, v1.AllClusters) || slices.Contains(project.Clusters, cluster.Path.ClusterName())
-	grantsCluster := isListed || project.ClusterSelector.Matches(cluster.Metadata.Labels)
+	grantsCluster := isListed || project.SelectsCluster(cluster.Metadata.Labels)
 	return grantsCluster && slices.Contains(project.Namespaces, namespace)
 }
 

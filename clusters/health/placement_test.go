@@ -34,7 +34,7 @@ func TestUnplacedApp(t *testing.T) {
 		"an admin's project":        {nil, true},
 		"a grant for the cluster":   {grant(v1.ProjectSpec{Namespaces: shop, Clusters: []string{cluster.ClusterName()}}), true},
 		"a grant for all clusters":  {grant(v1.ProjectSpec{Namespaces: shop, Clusters: []string{v1.AllClusters}}), true},
-		"a grant by label":          {grant(v1.ProjectSpec{Namespaces: shop, ClusterSelector: &v1.Selector{MatchLabels: map[string]string{"tier": "shop"}}}), true},
+		"a grant by label":          {grant(v1.ProjectSpec{Namespaces: shop, ClusterSelector: map[string]string{"tier": "shop"}}), true},
 		"no grant for the cluster":  {grant(v1.ProjectSpec{Namespaces: shop, Clusters: []string{"edge/c0", "edge/c1"}}), false},
 		"no grant of the namespace": {grant(v1.ProjectSpec{Clusters: []string{v1.AllClusters}}), false},
 	} {

@@ -151,7 +151,7 @@ func (n *needs) probeTargets(st, reported *state.State) (out []intent.ProbeTarge
 func httpPorts(st *state.State, service *intent.Object) (out []intent.PortRef) {
 	spec := service.ServiceSpec()
 	for _, port := range spec.AllPorts() {
-		if port.Protocol.IsHTTP() && spec.TLSMode() == v1.TLSMutual {
+		if port.Protocol.IsHTTP() && spec.EffectiveTLSMode() == v1.TLSIstioMutual {
 			out = append(out, intent.PortRef{Namespace: st.Namespace(service.Path), Service: spec.ServiceName, Port: port.Port})
 		}
 	}

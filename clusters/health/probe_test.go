@@ -162,7 +162,7 @@ func TestProbeTargets(t *testing.T) {
 	}{
 		"an HTTP port":                                 {nil, true, []intent.ProbeTarget{withPort(own), withPort(remote)}},
 		"a port that only the intent calls HTTP":       {nil, false, []intent.ProbeTarget{withPort(own), remote}},
-		"a port that only Kubernetes calls HTTP":       {func(i *intents) { i.service.Protocol = "TCP" }, true, []intent.ProbeTarget{own, remote}},
+		"a port that only Kubernetes calls HTTP":       {func(i *intents) { i.service.Ports[0].Protocol = "TCP" }, true, []intent.ProbeTarget{own, remote}},
 		"a local client":                               {func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(0) }, true, nil},
 		"probes disabled at the caller":                {func(i *intents) { i.client.Probes = v1.ProbesDisabled }, true, []intent.ProbeTarget{withPort(own)}},
 		"probes disabled at the server":                {func(i *intents) { i.server.Probes = v1.ProbesDisabled }, true, nil},

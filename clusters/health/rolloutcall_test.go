@@ -177,7 +177,7 @@ func TestRolloutCalls(t *testing.T) {
 // A quarantined cluster runs no apps as far as the hub is concerned, but its ingress gateway is still in its record.
 func TestRolloutIgnoresQuarantinedCluster(t *testing.T) {
 	c := newReportingChain(t)
-	c.rollOut(payClients+", externalSupport: true, externalName: pay.example", []string{"dc", "s0"})
+	c.rollOut(payClients+", expose: {hosts: [pay.example]}", []string{"dc", "s0"})
 	gateway := intent.Pods{Namespace: "istio-system", Selector: "istio=entry"}
 	c.report(persistent(intent.FailedCallKey{Reporter: gateway, Reason: intent.FailureTimeout, Host: "pay.shop.svc.cluster.local", Port: 80}), "dc")
 	calls := func() int { return len(c.evaluator().RolloutCalls(c.store.State().ActiveRollouts()[0], true)) }
@@ -299,7 +299,7 @@ func TestRaisedRolloutCalls(t *testing.T) {
 }
 
 func TestIngressRolloutCalls(t *testing.T) {
-	const exposed = "externalSupport: true, externalName: pay.example.com, " + payClients
+	const exposed = "expose: {hosts: [pay.example.com]}, " + payClients
 	ingress := intent.Pods{Namespace: "istio-system", Selector: "istio=entry"}
 	start := func(before, after string, from intent.Pods, reason intent.FailureReason) *chain {
 		c := newReportingChain(t)

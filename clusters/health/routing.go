@@ -291,7 +291,7 @@ func (r routingChecks) findAutoMTLSObstacle(c *callee, name hostName) []routingP
 		routeEffect: routeEffect{calls: name.calls, verdict: response.VerdictRefused}, level: response.LevelError, check: checkAutoMTLS,
 		message: fmt.Sprintf("The calls from %s to %s don't use mutual TLS and are refused, because %s.",
 			callersPlaceholder, name.host, setting),
-		fix: "Change that setting, or set management.tlsType to MUTUAL in the service's document.",
+		fix: "Change that setting, or set tlsMode to ISTIO_MUTUAL in the service's document.",
 	}}
 }
 

@@ -119,7 +119,7 @@ func TestExport(t *testing.T) {
 			if got := meshwright("", nil, export...); got.Code != cli.ExitOK || got.Stdout != "" {
 				t.Errorf("the second export changes something: %+v", got)
 			}
-			key := fleettest.KeyPair().ServicePrivateKey
+			key := fleettest.KeyPair().ServerPrivateKey
 			mustRun(t, strings.ReplaceAll(readAll(t, dir), intent.KeyFingerprint(key), key), nil, "apply", "-f", "-", "--server", to.URL())
 			if diff := cmp.Diff(want, bundleHashes(t, to)); diff != "" {
 				t.Errorf("the bundles differ (-exported +applied):\n%s", diff)
@@ -147,11 +147,10 @@ func TestExport(t *testing.T) {
 func TestExportWithPrivateKey(t *testing.T) {
 	env, keys := cli.Environment{"MESHWRIGHT_SERVER": newClient(t, mustStart(t)).URL()}, fleettest.KeyPair()
 	mustRun(t, shortGroup+`---
-{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web}, spec: {app: web, labels: {app: web}, port: 80, protocol: HTTP, externalSupport: true,
-  external: {externalCerts: {serviceCertificate: `+keys.ServiceCertificate+`, servicePrivateKey: `+keys.ServicePrivateKey+`}}}}`, env, "apply", "-f", "-")
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: web}, spec: {app: web, labels: {app: web}, port: 80, protocol: HTTP, expose: {tls: {serverCertificate: `+keys.ServerCertificate+`, serverPrivateKey: `+keys.ServerPrivateKey+`}}}}`, env, "apply", "-f", "-")
 
 	exported := mustRun(t, "", env, "export", "service", "web")
-	if !strings.Contains(exported, "\n  app: web\n") || strings.Contains(exported, keys.ServicePrivateKey) {
+	if !strings.Contains(exported, "\n  app: web\n") || strings.Contains(exported, keys.ServerPrivateKey) {
 		t.Errorf("the export lacks the field app, or contains the private key:\n%s", exported)
 	}
 	if got, want := mustRun(t, exported, env, "apply", "-f", "-"), "unchanged service default/default/web\n"; got != want {

@@ -35,7 +35,7 @@ func TestNoPathsForPeople(t *testing.T) {
 		{shopClusters(), "apply -f - --set shop --prune --dry-run", 1},
 		{service + "prod, name: twin}, spec: {app: frontend, serviceName: catalog, port: 81}}", "apply -f -", 1},
 		{service + "prdo, name: cart}, spec: {port: 80}}", "apply -f -", 1},
-		{service + "prod, name: cart}, spec: {port: 0}}", "apply -f -", 1},
+		{service + "prod, name: cart}, spec: {port: 70000}}", "apply -f -", 1},
 		{service + "prod, name: cart}, spec: {labels: {app: cart}, port: 80, protocol: HTTP}}", "apply -f -", 0},
 		{"{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-2}}", "apply -f - --confirm", 0}, // without its gateway
 		{"", "get services", 0},

@@ -102,7 +102,7 @@ func TestExpiredCertificateInIntent(t *testing.T) {
 		t.Fatal(err)
 	}
 	bank := fmt.Sprintf(`{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: bank, project: shop, group: prod},
-  spec: {app: frontend, labels: {app: frontend}, externalServiceName: bank.example, port: 80, protocol: HTTP, tls: {mode: SIMPLE, caCertificate: %q}}}`, base64.StdEncoding.EncodeToString([]byte(meshca.EncodeCertificates(ca.Certificates...))))
+  spec: {app: frontend, labels: {app: frontend}, host: bank.example, port: 80, protocol: HTTP, tls: {mode: SIMPLE, caCertificate: %q}}}`, base64.StdEncoding.EncodeToString([]byte(meshca.EncodeCertificates(ca.Certificates...))))
 	if got := meshwright(bank, nil, "apply", "-f", "-", "--server", h.url()); got.Code != cli.ExitOK || !strings.Contains(got.Stderr, "a certificate expired on 2020-01-01") {
 		t.Fatalf("apply: %+v", got)
 	}

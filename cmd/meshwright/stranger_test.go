@@ -118,7 +118,7 @@ func attackXDS(t *testing.T, config node.Config) {
 
 	// Setting allowUnauthenticated in the cluster record is enough to admit unauthenticated clients, and their
 	// rejections then take effect.
-	run(strings.Replace(strings.Split(fleet, "\n---\n")[1], "\n  authorities:", "\n  allowUnauthenticated: true\n  authorities:", 1), "apply", "-f", "-")
+	run(strings.Replace(strings.Split(fleet, "\n---\n")[1], "\n  configSourceHosts:", "\n  allowUnauthenticated: true\n  configSourceHosts:", 1), "apply", "-f", "-")
 	reject := func(stranger *xdstest.Istiod) {
 		stranger.Send(&discovery.DiscoveryRequest{TypeUrl: routes, ResponseNonce: stranger.Next().Nonce, ErrorDetail: &rpcstatus.Status{Message: "no"}})
 	}

@@ -462,7 +462,7 @@ spec: {dns: {provider: rfc2136, zone: example.com}, network: shop-1, gateways: [
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: shop, group: prod}
-spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [{name: frontend, allow: [GET /items]}], externalSupport: true, externalName: catalog.example.com}
+spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [{name: frontend, allow: [GET /items]}], expose: {hosts: [catalog.example.com]}}
 `)
 	s.waitForOutput([]string{"status", exampleService}, "catalog.example.com", "Pending", "is unreachable")
 }

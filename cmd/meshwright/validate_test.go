@@ -131,8 +131,8 @@ func TestValidateExport(t *testing.T) {
 - apiVersion: meshwright.io/v1
   kind: Service
   metadata: {name: web}
-  spec: {port: 80, protocol: HTTP, externalSupport: true, external: {externalCerts: {serviceCertificate: %s, servicePrivateKey: %s}}}
-`, keys.ServiceCertificate, keys.ServicePrivateKey), nil, "apply", server, "-f", "-")
+  spec: {port: 80, protocol: HTTP, expose: {tls: {serverCertificate: %s, serverPrivateKey: %s}}}
+`, keys.ServerCertificate, keys.ServerPrivateKey), nil, "apply", server, "-f", "-")
 	got := mustRun(t, mustRun(t, "", nil, "export", server), nil, "validate", "--strict", "-f", "-")
 	want := "not checked: PLACE: the certificates, because the private key is given as a fingerprint and only the hub has the key\n" +
 		"Partially validated 3 objects: no errors, 0 warnings.\n"

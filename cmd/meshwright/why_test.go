@@ -405,11 +405,11 @@ func TestWhyModes(t *testing.T) {
 	s.check("frontend catalog GET /", "allowed Open")
 	s.check("admin catalog", "allowed Open")
 
-	s.deliver("Service catalog: {port: 8080, protocol: HTTP, ports: [{port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /items/*]}]}")
+	s.deliver("Service catalog: {ports: [{port: 8080, protocol: HTTP}, {port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /items/*]}]}")
 	s.follow("frontend catalog --port 5432 GET /items/7", "refused NoMatchingRule")
 	s.check("frontend catalog DELETE /items/7", "refused NoMatchingRule")
 	s.callers("catalog")
-	s.deliver("Service catalog: {port: 8080, protocol: HTTP, management: {tlsType: NONE}, clients: [admin]}")
+	s.deliver("Service catalog: {port: 8080, protocol: HTTP, tlsMode: DISABLE, clients: [admin]}")
 	s.ask("admin catalog", "refused TLSMode")
 
 	s.deliver(`Service catalog: {port: 8080, protocol: HTTP, authorization: open}
@@ -418,14 +418,14 @@ Group prod: {sidecarScope: true, placements: [{apps: [catalog, admin], clusters:
 	s.check("admin catalog", "allowed Open")
 
 	s.deliver(`Cluster center: {gateways: [{name: ingress, role: ingress, addresses: [192.0.2.9]}]}
-Service legacy: {app: catalog, labels: {app: legacy}, port: 80, protocol: HTTP, serviceMesh: none, clients: [frontend]}`)
+Service legacy: {app: catalog, labels: {app: legacy}, port: 80, protocol: HTTP, mesh: none, clients: [frontend]}`)
 	s.follow("admin legacy", "refused NotAClient")
 	s.ask("frontend legacy", "unknown NotEvaluated")
 }
 
 func TestWhyAmbient(t *testing.T) {
 	s := newWhySession(t)
-	s.deliver("ExternalService bank: {app: frontend, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: SIMPLE}}")
+	s.deliver("ExternalService bank: {app: frontend, host: bank.example.com, port: 80, protocol: HTTP, tls: {mode: SIMPLE}}")
 	s.deliver("Cluster shop-1: {dataPlane: ambient}")
 	s.ask("frontend catalog GET /items/7", "refused NoEndpoints")
 	s.ask("frontend bank GET /", "refused NoEndpoints")
@@ -474,10 +474,10 @@ func TestWhyRoutes(t *testing.T) {
 	s := newWhySession(t)
 	s.deliver(`Route catalog/broken: {match: [{path: {exact: /items/1}}], fault: {abort: {percent: 100, status: 503}}}
 Route catalog/flaky: {match: [{queryParams: {flaky: {regex: "y.*"}}}], fault: {abort: {percent: 10, status: 503}}}
-Route catalog/moved: {match: [{path: {exact: /items/2}}], redirect: {uri: /items/3}}
-Route catalog/old: {match: [{path: {prefix: /v1/}}], rewrite: {uri: /items/}}
+Route catalog/moved: {match: [{path: {exact: /items/2}}], redirect: {path: /items/3}}
+Route catalog/old: {match: [{path: {prefix: /v1/}}], rewrite: {path: /items/}}
 Route catalog/lost: {match: [{path: {exact: /items/4}}], split: [{weight: 100, version: {labels: {app: other}}}]}
-Route catalog/beta: {match: [{path: {exact: /items/5}, headers: {x-beta: {exact: "1"}}}], rewrite: {uri: /beta}}
+Route catalog/beta: {match: [{path: {exact: /items/5}, headers: {x-beta: {exact: "1"}}}], rewrite: {path: /beta}}
 Route catalog/canary: {match: [{path: {exact: /items/6}}], split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]}`)
 	s.ask("frontend catalog GET /items/1", "refused Aborted")
 	s.ask("frontend catalog GET /items/7?flaky=yes", "unknown Aborted")
@@ -570,8 +570,8 @@ func TestWhyApp(t *testing.T) {
 		}
 	}
 	list("frontend", 81)
-	s.deliver(`ExternalService maps: {app: frontend, externalServiceName: maps.example.com, port: 443, protocol: HTTPS}
-Service admin: {port: 80, protocol: HTTP, ports: [{port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /]}]}`)
+	s.deliver(`ExternalService maps: {app: frontend, host: maps.example.com, port: 443, protocol: HTTPS}
+Service admin: {ports: [{port: 80, protocol: HTTP}, {port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /]}]}`)
 	list("frontend --on shop-1", 0)
 	list("catalog", 81)
 	s.deliver("Service stock: {port: 80, protocol: HTTP, clients: [frontend]}")
@@ -589,7 +589,7 @@ func TestWhyExternalServices(t *testing.T) {
 	s.confirm()
 	s.follow("frontend pay.example.com", "unknown UndeclaredHost")
 	s.ask("till pay.example.com", "allowed SharedIdentity")
-	s.deliver("ExternalService maps: {app: frontend, externalServiceName: maps.example.com, port: 80, protocol: HTTP, egressGateway: true}")
+	s.deliver("ExternalService maps: {app: frontend, host: maps.example.com, port: 80, protocol: HTTP, egressGateway: true}")
 	s.ask("frontend maps", "refused NoGateway")
 	s.check("till maps", "unknown UndeclaredHost")
 	s.deliver("Cluster shop-1: {gateways: [{name: egress, role: egress}]}")
@@ -597,10 +597,10 @@ func TestWhyExternalServices(t *testing.T) {
 	s.callers("maps")
 	s.follow("till maps", "unknown UndeclaredHost")
 
-	s.deliver("ExternalService mq: {app: frontend, externalServiceName: mq.example.com, port: 5672}")
+	s.deliver("ExternalService mq: {app: frontend, host: mq.example.com, port: 5672}")
 	s.ask("till https://mq.example.com/", "refused UndeclaredPort")
 	s.check("frontend pay.example.com:8443", "unknown UndeclaredHost")
-	s.deliver("ExternalService mq-admin: {app: frontend, externalServiceName: mq.example.com, port: 443}")
+	s.deliver("ExternalService mq-admin: {app: frontend, host: mq.example.com, port: 443}")
 	s.check("till https://mq.example.com/", "allowed SharedIdentity")
 }
 

@@ -10,7 +10,7 @@
 # with the addresses of your east-west gateways.
 ---
 # The catalog's cluster. An istiod that connects directly to the hub is identified by
-# the host that it dials, which must be one of the authorities. A host name is not a
+# the host that it dials, which must be one of the configSourceHosts. A host name is not a
 # credential, so on a real network, run an agent, or follow docs/tasks/delivery.md.
 apiVersion: meshwright.io/v1
 kind: Cluster
@@ -23,7 +23,7 @@ spec:
   network: shop-1
   region: eu-north
   zone: eu-north-1
-  authorities: [shop-1.edge.example, 127.0.0.2]
+  configSourceHosts: [shop-1.edge.example, 127.0.0.2]
   gateways:
   - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
 ---
@@ -39,7 +39,7 @@ spec:
   network: shop-2
   region: eu-north
   zone: eu-north-2
-  authorities: [shop-2.edge.example, 127.0.0.3]
+  configSourceHosts: [shop-2.edge.example, 127.0.0.3]
   gateways:
   - {name: eastwestgateway, role: eastwest, addresses: [198.51.100.10]}
 ---

@@ -7,10 +7,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-// fieldAliases maps the spec field names that EMCO's clients use to Meshwright's field names.
+// fieldAliases maps the spec field names that EMCO's clients also use to those that responses use.
 var fieldAliases = map[intent.Kind]map[string]string{
 	intent.KindService: {
 		"application": "app", "appName": "app", "servicename": "serviceName",
@@ -72,7 +71,7 @@ func replaceAliases(k intent.Kind, body any) (aliasNames, []field.Violation) {
 	if k == intent.KindService {
 		replaceBoolean(spec["management"], "sidecarProxy", "yes", "no")
 		replaceBoolean(spec["istio"], "sidecar-proxy", "yes", "no")
-		replaceBoolean(spec["istio"], "mutualTLS", v1.TLSMutual, v1.TLSNone)
+		replaceBoolean(spec["istio"], "mutualTLS", "MUTUAL", "NONE")
 	}
 	if k == intent.KindService || k == intent.KindExternalService {
 		convertPort(spec)

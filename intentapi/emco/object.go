@@ -18,9 +18,9 @@ import (
 
 // Object is an object in EMCO's format, without its private keys.
 type Object struct {
-	Metadata Metadata    `json:"metadata"`
-	Spec     intent.Spec `json:"spec"`
-	Warnings []string    `json:"warnings,omitempty"` // only in the response to a write
+	Metadata Metadata `json:"metadata"`
+	Spec     any      `json:"spec"`
+	Warnings []string `json:"warnings,omitempty"` // only in the response to a write
 }
 
 // Metadata is the metadata of an [Object]. Its name has no qualifier.
@@ -103,7 +103,9 @@ func (w *Write) decodeObject(body any, isNameInBody bool) error {
 		}
 	}
 	w.Object = &intent.Object{Path: w.Path, Metadata: m.Metadata}
-	w.Object.Spec, w.labelFault = storedSpec(decoded.Spec)
+	var faults field.Violations
+	w.Object.Spec = storedSpec(decoded.Spec, faults.In("spec"))
+	w.specFaults = faults.All()
 	w.aliases["/spec/labels"] = "/spec/appLabel"
 	w.isClusterRecord = kind == intent.KindCluster
 	w.Object.Normalize()

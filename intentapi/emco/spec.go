@@ -1,8 +1,6 @@
 package emco
 
 import (
-	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -12,38 +10,46 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// These are the specs whose fields differ on EMCO's paths. The labels of each embedded spec are nil.
-type (
-	inboundSpec struct {
-		v1.ServiceSpec
-		AppLabel string         `json:"appLabel,omitempty"`
-		Istio    *istioSettings `json:"istio,omitempty"` // only in requests
-	}
-	clientSpec struct {
-		intent.ClientSpec
-		AppLabel string `json:"appLabel,omitempty"`
-	}
-	outboundSpec struct {
-		v1.ExternalServiceSpec
-		AppLabel string `json:"appLabel,omitempty"`
-	}
-)
+// clientSpec is a client on EMCO's paths. The labels of the embedded spec are nil.
+type clientSpec struct {
+	intent.ClientSpec
+	AppLabel string `json:"appLabel,omitempty"`
+}
+
+// outboundSpec is an external service on EMCO's paths. Like [inboundSpec], it embeds no document type.
+type outboundSpec struct {
+	App                 string                 `json:"app"`
+	ExternalServiceName string                 `json:"externalServiceName,omitempty"`
+	Port                int                    `json:"port"`
+	Protocol            v1.Protocol            `json:"protocol,omitempty"`
+	Resolution          string                 `json:"resolution,omitempty"`
+	Endpoints           []string               `json:"endpoints,omitempty"`
+	TLS                 *v1.ExternalServiceTLS `json:"tls,omitempty"`
+	EgressGateway       bool                   `json:"egressGateway,omitempty"`
+	AppLabel            string                 `json:"appLabel,omitempty"`
+}
 
 // SpecOf returns a stored spec in EMCO's format. It does not redact private keys.
-func SpecOf(stored intent.Spec) intent.Spec {
+func SpecOf(stored intent.Spec) any {
 	switch stored := stored.(type) {
 	case *v1.ServiceSpec:
-		spec := &inboundSpec{ServiceSpec: *stored, AppLabel: intent.FormatLabels(stored.Labels)}
-		spec.Labels = nil
-		return spec
+		return newInboundSpec(stored)
 	case *intent.ClientSpec:
 		spec := &clientSpec{ClientSpec: *stored, AppLabel: intent.FormatLabels(stored.Labels)}
 		spec.Labels = nil
 		return spec
 	case *v1.ExternalServiceSpec:
-		spec := &outboundSpec{ExternalServiceSpec: *stored, AppLabel: intent.FormatLabels(stored.Labels)}
-		spec.Labels = nil
-		return spec
+		return &outboundSpec{
+			App:                 stored.App,
+			AppLabel:            intent.FormatLabels(stored.Labels),
+			ExternalServiceName: stored.Host,
+			Port:                stored.Port,
+			Protocol:            stored.Protocol,
+			Resolution:          stored.Resolution,
+			Endpoints:           stored.Endpoints,
+			TLS:                 stored.TLS,
+			EgressGateway:       stored.EgressGateway,
+		}
 	case *v1.ClusterSpec: // see WithStatedValues
 		spec := *stored
 		if spec.NetworkName() == "" {
@@ -57,21 +63,39 @@ func SpecOf(stored intent.Spec) intent.Spec {
 	return stored
 }
 
-// storedSpec is the inverse of [SpecOf], and modifies spec. labelFault describes an invalid appLabel.
-func storedSpec(spec intent.Spec) (_ intent.Spec, labelFault string) {
+// storedSpec is the inverse of [SpecOf], and modifies spec. It adds to v the invalid values that the result can't express.
+func storedSpec(spec any, v *field.Violations) intent.Spec {
 	switch spec := spec.(type) {
 	case *inboundSpec:
-		spec.Istio.copyTo(&spec.ServiceSpec)
-		spec.Labels, labelFault = parseAppLabel(spec.AppLabel)
-		return &spec.ServiceSpec, labelFault
+		return spec.service(v)
 	case *clientSpec:
-		spec.Labels, labelFault = parseAppLabel(spec.AppLabel)
-		return &spec.ClientSpec, labelFault
+		spec.Labels = parseAppLabel(spec.AppLabel, v)
+		return &spec.ClientSpec
 	case *outboundSpec:
-		spec.Labels, labelFault = parseAppLabel(spec.AppLabel)
-		return &spec.ExternalServiceSpec, labelFault
+		return &v1.ExternalServiceSpec{
+			App:           spec.App,
+			Labels:        parseAppLabel(spec.AppLabel, v),
+			Host:          spec.ExternalServiceName,
+			Port:          spec.Port,
+			Protocol:      spec.Protocol,
+			Resolution:    spec.Resolution,
+			Endpoints:     spec.Endpoints,
+			TLS:           spec.TLS,
+			EgressGateway: spec.EgressGateway,
+		}
 	}
-	return spec, ""
+	return spec.(intent.Spec)
+}
+
+// pointerOf translates a JSON pointer into an object with spec to one into EMCO's format.
+func pointerOf(spec intent.Spec, pointer string) string {
+	if service, isService := spec.(*v1.ServiceSpec); isService {
+		return inboundPointer(service, pointer)
+	}
+	if _, isExternal := spec.(*v1.ExternalServiceSpec); isExternal && pointer == "/spec/host" {
+		return "/spec/externalServiceName"
+	}
+	return pointer
 }
 
 // WithStatedValues returns a cluster record in which the omitted fields are empty. On EMCO's paths, a write replaces the
@@ -88,47 +112,22 @@ func WithStatedValues(st *state.State, record *intent.Object) *intent.Object {
 
 // parseAppLabel parses key=value pairs that are separated by commas. EMCO's clients write only one pair, but they may
 // send back the labels of a document.
-func parseAppLabel(text string) (labels map[string]string, fault string) {
+func parseAppLabel(text string, spec *field.Violations) map[string]string {
 	if text == "" {
-		return nil, ""
+		return nil
 	}
-	labels = map[string]string{}
+	labels := map[string]string{}
 	for pair := range strings.SplitSeq(text, ",") {
 		key, value, isPair := strings.Cut(pair, "=")
 		if !isPair {
-			return nil, fmt.Sprintf("%q must be a label in the form key=value", field.Clip(pair))
+			spec.In("appLabel").Add("%q must be a label in the form key=value", field.Clip(pair))
+			return nil
 		}
 		if _, isRepeated := labels[key]; isRepeated {
-			return nil, fmt.Sprintf("%q is specified more than once", field.Clip(key))
+			spec.In("appLabel").Add("%q is specified more than once", field.Clip(key))
+			return nil
 		}
 		labels[key] = value
 	}
-	return labels, ""
-}
-
-// istioSettings is the form of a service's settings in the wiki of the Distributed Traffic Controller.
-type istioSettings struct {
-	LoadBalancing   *v1.LoadBalancing   `json:"loadbalancing"`
-	CircuitBreaking *v1.CircuitBreaking `json:"circuitBreaking"`
-	MutualTLS       string              `json:"mutualTLS"`
-	SidecarProxy    string              `json:"sidecar-proxy"`
-}
-
-// copyTo sets the corresponding fields of service, unless they are already set. s may be nil.
-func (s *istioSettings) copyTo(service *v1.ServiceSpec) {
-	if s == nil {
-		return
-	}
-	if s.LoadBalancing != nil || s.CircuitBreaking != nil {
-		policy := cmp.Or(service.TrafficPolicy, &v1.TrafficPolicy{})
-		policy.LoadBalancing = cmp.Or(policy.LoadBalancing, s.LoadBalancing)
-		policy.CircuitBreaking = cmp.Or(policy.CircuitBreaking, s.CircuitBreaking)
-		service.TrafficPolicy = policy
-	}
-	if s.MutualTLS != "" || s.SidecarProxy != "" {
-		management := cmp.Or(service.Management, &v1.Management{})
-		management.TLSType = cmp.Or(management.TLSType, s.MutualTLS)
-		management.SidecarProxy = cmp.Or(management.SidecarProxy, s.SidecarProxy)
-		service.Management = management
-	}
+	return labels
 }

@@ -41,7 +41,7 @@ var urls = map[string]intent.Path{
 	"/v2/projects/shop":                          "/v2/projects/shop",
 	"/v2/projects/shop/logical-clouds/lc":        "/v2/projects/shop/logical-clouds/lc",
 	"/v2/cluster-providers/acme/clusters/edge-1": "/v2/cluster-providers/acme/clusters/edge-1",
-	"/v2/agent-authority":                        "/v2/agent-authority",
+	"/v2/agent-ca":                               "/v2/agent-ca",
 }
 
 func TestParseURL(t *testing.T) {

@@ -27,7 +27,7 @@ type Write struct {
 	isClusterRecord bool // the object is a cluster record in EMCO's format
 	aliases         aliasNames
 	nameFault       string
-	labelFault      string // describes an invalid appLabel
+	specFaults      []field.Violation // the invalid values that the object can't express
 }
 
 // Decode decodes a request. body is nil for a DELETE, and may be modified. The error is a problem with status 400 that
@@ -71,7 +71,7 @@ func (w *Write) Validate(stored *intent.Object) error {
 	}
 	w.Object = secrets.WithStoredKey(stored, w.Object)
 	err := w.Object.Validate()
-	if err == nil && w.nameFault == "" && w.labelFault == "" {
+	if err == nil && w.nameFault == "" && len(w.specFaults) == 0 {
 		return nil
 	}
 
@@ -79,21 +79,29 @@ func (w *Write) Validate(stored *intent.Object) error {
 	if !isRejection {
 		rejection = &intent.Error{Kind: intent.Invalid, Detail: "the " + w.Path.Kind().Noun() + " is invalid"}
 	}
-	if w.labelFault != "" {
-		rejection.Violations = append(rejection.Violations, field.Violation{Field: "/spec/appLabel", Message: w.labelFault})
-	}
+	w.respell(rejection.Violations)
+	rejection.Violations = append(rejection.Violations, w.specFaults...)
 	if w.nameFault != "" {
 		rejection.Violations = slices.Insert(rejection.Violations, 0, field.Violation{Field: "/metadata/name", Message: w.nameFault})
 	}
-	w.aliases.restoreIn(rejection.Violations)
 	return rejection
 }
 
 // RespellFields changes the fields in a rejection of w's object to the spelling of the request.
 func (w *Write) RespellFields(rejection *intent.Error) {
 	if rejection.Path == w.Path {
-		w.aliases.restoreIn(rejection.Violations)
+		w.respell(rejection.Violations)
 	}
+}
+
+func (w *Write) respell(violations []field.Violation) {
+	if w.aliases == nil { // the object comes from a document, or there is none
+		return
+	}
+	for i, v := range violations {
+		violations[i].Field = pointerOf(w.Object.Spec, v.Field)
+	}
+	w.aliases.restoreIn(violations)
 }
 
 // decodePart sets the update for a request to w.Part.

@@ -39,7 +39,7 @@ func TestDocumentSchemas(t *testing.T) {
 	for _, form := range document.Forms {
 		maps.Copy(schemas, reflector.ReflectFromType(form.Type).Definitions)
 	}
-	for _, root := range []any{v1.ServiceSpec{}, v1.RouteSpec{}, v1.ClientRuleSpec{}} { // documents only embed them
+	for _, root := range []any{v1.ServiceSpec{}, v1.RouteSpec{}, v1.ClientRuleSpec{}, v1.Selector{}} { // EMCO's paths use them
 		maps.Copy(schemas, reflector.Reflect(root).Definitions)
 	}
 
@@ -53,11 +53,11 @@ func TestDocumentSchemas(t *testing.T) {
 		}
 	}
 	schemas["Document"] = documentUnion()
-	schemas["InboundSpec"] = emcoSchema(schemas["ServiceSpec"], "app", "serviceName", "port", "protocol")
-	schemas["InboundSpec"].Properties.Set("istio", &jsonschema.Schema{Ref: schemaPrefix + "InboundIstio"})
-	schemas["InboundPort"] = emcoSchema(schemas["ServicePort"], "port", "protocol")
-	schemas["InboundSpec"].Properties.Value("ports").Items.Ref = schemaPrefix + "InboundPort"
-	schemas["OutboundSpec"] = emcoSchema(schemas["ExternalServiceSpec"], "app", "externalServiceName", "port", "protocol")
+	schemas["InboundSpec"] = inboundSchema(schemas)
+	schemas["InboundPort"] = emcoSchema(schemas["ServicePort"], nil, "port", "protocol")
+	host := emcoField{"externalServiceName", schemas["ExternalServiceSpec"].Properties.Value("host")}
+	schemas["OutboundSpec"] = emcoSchema(schemas["ExternalServiceSpec"], map[string][]emcoField{"labels": {appLabel}, "host": {host}},
+		"app", "externalServiceName", "port", "protocol")
 	delete(schemas, "ServiceSpec")
 	golden.Check(t, "intentapi/openapi/documents.yaml", "# Generated from the types in api/v1. To update this file, run: make generate\n"+formatSchemas(t, schemas))
 }
@@ -120,16 +120,57 @@ func documentUnion() *jsonschema.Schema {
 	return union
 }
 
-// emcoSchema returns a copy of a spec's schema for EMCO's paths. There, the required fields have no defaults, and
-// appLabel replaces labels.
-func emcoSchema(spec *jsonschema.Schema, required ...string) *jsonschema.Schema {
+// An emcoField is a property that only EMCO's paths have.
+type emcoField struct {
+	name   string
+	schema *jsonschema.Schema
+}
+
+var appLabel = emcoField{"appLabel", &jsonschema.Schema{
+	Type: "string", Description: "The document's `labels`, as key=value, such as `app=catalog`. Separate several labels with commas.",
+}}
+
+// inboundSchema returns the schema of a service on EMCO's paths.
+func inboundSchema(schemas jsonschema.Definitions) *jsonschema.Schema {
+	port, service := schemas["ServicePort"].Properties, schemas["ServiceSpec"].Properties
+	reference := func(name string) *jsonschema.Schema { return &jsonschema.Schema{Ref: schemaPrefix + name} }
+	return emcoSchema(schemas["ServiceSpec"], map[string][]emcoField{
+		"labels": {appLabel},
+		"ports": {
+			{"port", port.Value("port")},
+			{"portName", port.Value("name")},
+			{"protocol", port.Value("protocol")},
+			{"targetPort", port.Value("targetPort")},
+			{"ports", &jsonschema.Schema{Type: "array", Items: reference("InboundPort"), Description: "The service's other ports, besides `port`."}},
+		},
+		"expose": {
+			{"externalSupport", &jsonschema.Schema{Type: "boolean", Description: "Whether the document has `expose`."}},
+			{"externalName", &jsonschema.Schema{Type: "string", Description: "The first of `expose.hosts`. It has no effect without `externalSupport`."}},
+			{"external", reference("InboundExternal")},
+		},
+		"mesh": {
+			{"serviceMesh", &jsonschema.Schema{Type: "string", Enum: []any{"istio", "none"}, Default: "istio", Description: "`none` stands for `mesh: none`."}},
+			{"management", reference("InboundManagement")},
+		},
+		"tlsMode":              nil,
+		"outsideCallers":       nil,
+		"callsBetweenReplicas": {{"peers", service.Value("callsBetweenReplicas")}},
+		"emco":                 {{"istio", reference("InboundIstio")}},
+	}, "app", "serviceName", "port", "protocol")
+}
+
+// emcoSchema returns a copy of a spec's schema for EMCO's paths, where the required fields have no defaults. replaced has the fields that
+// stand for a property there.
+func emcoSchema(spec *jsonschema.Schema, replaced map[string][]emcoField, required ...string) *jsonschema.Schema {
 	out := *spec
 	out.Required, out.Properties = required, jsonschema.NewProperties()
 	for pair := spec.Properties.Oldest(); pair != nil; pair = pair.Next() {
-		if pair.Key == "labels" {
-			out.Properties.Set("appLabel", &jsonschema.Schema{Type: "string", Description: "The document's `labels`, as key=value, such as `app=catalog`. Separate several labels with commas."})
-		} else {
+		fields, isReplaced := replaced[pair.Key]
+		if !isReplaced {
 			out.Properties.Set(pair.Key, pair.Value)
+		}
+		for _, f := range fields {
+			out.Properties.Set(f.name, f.schema)
 		}
 	}
 	return &out

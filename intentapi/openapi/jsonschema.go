@@ -20,9 +20,14 @@ func (d *Document) renderJSONSchema() ([]byte, error) {
 	var cases []object
 	for _, form := range document.Forms {
 		kinds = append(kinds, form.Name)
+		schema := d.DocumentSchema(form.Name).keywords()
+		if form.Name == "Service" { // the OpenAPI document omits this rule, because generators of clients would make a union of it
+			needsPort := object{"if": object{"required": []string{"ports"}}, "else": object{"required": []string{"port"}}}
+			schema["allOf"] = []object{{"properties": object{"spec": needsPort}}}
+		}
 		cases = append(cases, object{
 			"if":   object{"required": []string{"kind"}, "properties": object{"kind": object{"const": form.Name}}},
-			"then": d.DocumentSchema(form.Name).keywords(),
+			"then": schema,
 		})
 	}
 	text, err := json.MarshalIndent(object{

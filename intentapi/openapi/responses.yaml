@@ -3850,12 +3850,8 @@ Share:
       type: array
       description: The destination clusters in failover order. An element is used only when all instances in the earlier elements have failed. `own` means the caller's own cluster. The name of an entry in `clusterGroups` stands for that group's clusters, except the caller's cluster and the clusters in earlier elements.
     tls:
-      type: string
-      enum:
-        - MUTUAL
-        - SIMPLE
-        - NONE
-      description: The kind of TLS that the mesh originates.
+      $ref: '#/components/schemas/TLSMode'
+      description: The kind of TLS that the mesh originates. MUTUAL occurs only for an external service.
     refused:
       type: boolean
       description: Whether the service refuses this share of the calls although it accepts others, because calls without mutual TLS have no identity.
@@ -3923,6 +3919,14 @@ SyncCondition:
   required:
     - state
   description: A Condition is the sync or health status of a cluster or an intent, as in Argo CD. The sync condition says whether the cluster has the configuration. The health condition says whether the configuration works.
+TLSMode:
+  type: string
+  enum:
+    - ISTIO_MUTUAL
+    - SIMPLE
+    - DISABLE
+    - MUTUAL
+  description: TLSMode is the kind of TLS on a connection. The values are those of Istio's ClientTLSSettings. See https://istio.io/latest/docs/reference/config/networking/destination-rule/#ClientTLSSettings-TLSmode.
 Table:
   properties:
     columns:

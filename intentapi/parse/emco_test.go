@@ -61,7 +61,7 @@ func TestEMCODocuments(t *testing.T) {
 	service, record, placements := ops[3].Object.ServiceSpec(), ops[5].Object, ops[6].Object.GroupSpec().Placements
 	gateway := record.ClusterSpec().Gateways[0]
 	const want = "port 80; cluster.local map[edge:] [192.0.2.1] 15443; app x"
-	if got := fmt.Sprintf("port %d; %s %v %v %d; app %s", service.Port, record.ClusterSpec().TrustDomain, record.Metadata.Labels, gateway.Addresses, gateway.Ports.TLS, placements[0].App); got != want {
+	if got := fmt.Sprintf("port %d; %s %v %v %d; app %s", service.Ports[0].Port, record.ClusterSpec().TrustDomain, record.Metadata.Labels, gateway.Addresses, gateway.Ports.TLS, placements[0].App); got != want {
 		t.Errorf("the objects have %q, want %q", got, want)
 	}
 }

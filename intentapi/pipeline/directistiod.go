@@ -40,8 +40,8 @@ func narrowsDirectAccess(c state.Change) bool {
 	if c.New == nil {
 		return true
 	}
-	isRemoved := func(host string) bool { return !slices.Contains(c.New.ClusterSpec().Authorities, host) }
-	return requiresCredentialNow(c) || slices.ContainsFunc(c.Old.ClusterSpec().Authorities, isRemoved)
+	isRemoved := func(host string) bool { return !slices.Contains(c.New.ClusterSpec().ConfigSourceHosts, host) }
+	return requiresCredentialNow(c) || slices.ContainsFunc(c.Old.ClusterSpec().ConfigSourceHosts, isRemoved)
 }
 
 func requiresCredentialNow(c state.Change) bool {
@@ -59,7 +59,7 @@ func (w *write) explainCutOff(c state.Change, client response.Peer) string {
 		return "its cluster would be deleted"
 	case client.IsAuthenticated:
 	case dialed(w.diff.Old) != dialed(w.diff.New):
-		return "spec.authorities would lack the host that it dials"
+		return "spec.configSourceHosts would lack the host that it dials"
 	case requiresCredentialNow(c):
 		return "it has no credential, and spec.allowUnauthenticated would be off"
 	}

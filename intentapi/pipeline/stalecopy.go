@@ -78,7 +78,7 @@ func (w *write) mayLeaveStaleCopies(unit intent.Path) bool {
 	if unit.Kind() == intent.KindGroup { // its only security policy is the one that closes its namespace
 		return before.ClosesNamespace()
 	}
-	if unit.Kind() != intent.KindService || after == nil || before.ServiceSpec().ExternalSupport {
+	if unit.Kind() != intent.KindService || after == nil || before.ServiceSpec().IsExposed() {
 		return true
 	}
 
@@ -112,7 +112,7 @@ func lacksAny(configs, wanted []resource.Config) bool {
 func (w *write) hasDirectIstiod(cluster intent.Path) bool {
 	spec := w.diff.New.Get(cluster).ClusterSpec()
 	// An istiod that has a credential, or that connects to a hub on loopback, doesn't need allowUnauthenticated.
-	allowsUnauthenticated := len(spec.Authorities) > 0 && spec.AllowUnauthenticated
+	allowsUnauthenticated := len(spec.ConfigSourceHosts) > 0 && spec.AllowUnauthenticated
 	return allowsUnauthenticated || w.diff.New.AcknowledgedSnapshot(cluster).Version != ""
 }
 

@@ -23,7 +23,7 @@ func staleCopyWarning(clusters string) []string {
 // directCluster returns the operation that prepares cluster i for an istiod that connects directly to the hub.
 func (h hub) directCluster(i int, delivery v1.Delivery) intent.Op {
 	spec := fleettest.ClusterSpec(i)
-	spec.Delivery, spec.Authorities, spec.AllowUnauthenticated = delivery, []string{fmt.Sprintf("c%d.example", i)}, true
+	spec.Delivery, spec.ConfigSourceHosts, spec.AllowUnauthenticated = delivery, []string{fmt.Sprintf("c%d.example", i)}, true
 	return fleettest.PutOp(h.t, fleettest.ClusterPath(i), spec, "index", fmt.Sprint(i))
 }
 
@@ -78,7 +78,7 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 
 // TestChangesThatNeedPruning edits the documents of a cluster whose istiod connects directly to the hub.
 func TestChangesThatNeedPruning(t *testing.T) {
-	const documents = `{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: mill}, spec: {authorities: [mill.example], allowUnauthenticated: true, dataPlane: PLANE}}
+	const documents = `{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: mill}, spec: {configSourceHosts: [mill.example], allowUnauthenticated: true, dataPlane: PLANE}}
 ---
 {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default},
   spec: {namespace: default, apps: {ledger: {labels: {app: ledger}}}, placements: [{apps: [ledger, till, intern], clusters: [mill]}]}}
@@ -91,7 +91,7 @@ func TestChangesThatNeedPruning(t *testing.T) {
 	}{
 		"the first client":  {"sidecar", "clients: []", "clients: [till]", nil},
 		"the last client":   {"sidecar", "clients: [{name: till, allow: [GET /a]}]", "clients: []", nil},
-		"peers and ports":   {"sidecar", "openPorts: [90]", "peers: deny", nil},
+		"peers and ports":   {"sidecar", "openPorts: [90]", "callsBetweenReplicas: deny", nil},
 		"an audited client": {"sidecar", "authorization: audit, clients: [till, intern]", "authorization: audit, clients: [till]", nil},
 		"a deny rule":       {"sidecar", "clients: [{name: till, deny: [DELETE /*]}]", "clients: [till]", pruning},
 		"open":              {"sidecar", "clients: [till]", "authorization: open", pruning},
@@ -165,7 +165,7 @@ func TestStaleCopyWarningByWrite(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := newHub(t)
 			h.MustApply(t, h.directCluster(0, v1.DeliverBoth), fleettest.PutOp(t, external, &v1.ExternalServiceSpec{
-				App: "server", Labels: map[string]string{"app": "server0"}, ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS",
+				App: "server", Labels: map[string]string{"app": "server0"}, Host: "pay.example.com", Port: 443, Protocol: "TLS",
 			}))
 			if got := warning.Strings(h.mustSubmit(test.options, test.op).Warnings); !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)

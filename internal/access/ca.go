@@ -52,7 +52,7 @@ func NewCA(now time.Time) (*CA, error) {
 	template := &x509.Certificate{
 		// All agent CAs use the same subject. Otherwise an agent would not even present its certificate to a
 		// hub with a different CA, and the hub could not tell the agent why it was refused.
-		Subject:   pkix.Name{CommonName: "Meshwright agent authority"},
+		Subject:   pkix.Name{CommonName: "Meshwright agent CA"},
 		NotBefore: now.Add(-time.Hour), // the clocks of other nodes may be behind
 		NotAfter:  now.Add(caLifetime),
 		IsCA:      true, BasicConstraintsValid: true, MaxPathLenZero: true,

@@ -96,9 +96,9 @@ func OfIntent(o *intent.Object) []Deadline {
 	var own, trusted string
 	switch spec := o.Spec.(type) {
 	case *v1.ServiceSpec:
-		if spec.External != nil && spec.External.ExternalCerts != nil {
-			own = spec.External.ExternalCerts.ServiceCertificate
-			trusted = spec.External.ExternalCerts.CACertificate
+		if certs := spec.StoredCertificates(); certs != nil {
+			own = certs.ServerCertificate
+			trusted = certs.CACertificate
 		}
 	case *v1.ExternalServiceSpec:
 		if spec.TLS != nil {

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -37,11 +36,10 @@ func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 	return written
 }
 
-// withAddressLimit returns the spec of a service with external.clientsOnly.
+// withAddressLimit returns the spec of a service with outsideCallers. It must not expose the service.
 func withAddressLimit(service *intent.Object) *v1.ServiceSpec {
 	spec := *service.ServiceSpec()
-	spec.External = new(*cmp.Or(spec.External, &v1.External{}))
-	spec.External.ClientsOnly = true
+	spec.OutsideCallers = v1.OutsideCIDRs
 	return &spec
 }
 
@@ -69,7 +67,7 @@ func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 		return nil
 	}
 	before, after := tx.base.Get(c.Path.Service()), tx.next.Get(c.Path.Service())
-	isExposed := func(o *intent.Object) bool { return o.ServiceSpec().ExternalSupport }
+	isExposed := func(o *intent.Object) bool { return o.ServiceSpec().IsExposed() }
 	if !tx.base.ListsAddresses(before) || !slices.ContainsFunc(tx.base.IntentsOfService(before), isExposed) {
 		return nil
 	}

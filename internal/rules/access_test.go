@@ -19,7 +19,7 @@ func TestListedAccess(t *testing.T) {
 	}
 	unlimited := mustApply(t, state.New(), transaction(
 		putOp(lengthen("G/web"), &intent.GroupSpec{Namespace: "shop"}, nil),
-		putOp(lengthen(service), &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": "cart"}, ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
+		putOp(lengthen(service), &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": "cart"}, ServiceName: "cart", Ports: []v1.ServicePort{{Port: 80, Protocol: "HTTP"}}}, nil),
 		client,
 	))
 	limited := mustApply(t, unlimited, transaction(allow("read")))

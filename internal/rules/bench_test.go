@@ -31,8 +31,8 @@ func fleet(b *testing.B, n int) *state.State {
 	}
 	for i := range 10 {
 		add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &v1.ClusterSpec{
-			Authorities: []string{fmt.Sprintf("edge-%d.example", i)},
-			Gateways:    []v1.Gateway{{Name: "ew", Role: v1.EastWest, Addresses: []string{fmt.Sprint("192.0.2.", i)}}},
+			ConfigSourceHosts: []string{fmt.Sprintf("edge-%d.example", i)},
+			Gateways:          []v1.Gateway{{Name: "ew", Role: v1.EastWest, Addresses: []string{fmt.Sprint("192.0.2.", i)}}},
 		}, map[string]string{"env": "prod", "edge": fmt.Sprint(i)})
 	}
 	for i := range n / 3 {
@@ -59,7 +59,7 @@ func benchGroup(i int) *intent.GroupSpec {
 }
 
 func benchService(i int) *v1.ServiceSpec {
-	spec := &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": "cart"}, ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
+	spec := &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": "cart"}, ServiceName: fmt.Sprint("service-", i), Ports: []v1.ServicePort{{Port: 8080, Protocol: "HTTP"}}}
 	spec.Normalize()
 	return spec
 }

@@ -41,13 +41,13 @@ func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, err
 	return tx.next.Stored(op.Path), err
 }
 
-// checkAuthorities checks that no other cluster uses any of the hosts in spec.Authorities.
-func (tx *txn) checkAuthorities(o *intent.Object, spec *v1.ClusterSpec) error {
+// checkConfigSourceHosts checks that no other cluster uses any of the hosts in spec.ConfigSourceHosts.
+func (tx *txn) checkConfigSourceHosts(o *intent.Object, spec *v1.ClusterSpec) error {
 	var v field.Violations
-	for i, a := range spec.Authorities {
+	for i, a := range spec.ConfigSourceHosts {
 		for other := range tx.next.Lookup(state.ByAuthority, a) {
 			if other != o.Path {
-				v.In("spec").In("authorities").At(i).Add("%q is already in the authorities of cluster %s", a, other.ShortClusterName())
+				v.In("spec").In("configSourceHosts").At(i).Add("%q is already in the configSourceHosts of cluster %s", a, other.ShortClusterName())
 			}
 		}
 	}

@@ -25,8 +25,8 @@ func (tx *txn) checkExternalServiceOrResource(o *intent.Object) error {
 func (tx *txn) checkExternalService(o *intent.Object) error {
 	spec := o.ExternalServiceSpec()
 	var v field.Violations
-	at := v.In("spec").In("externalServiceName")
-	host := spec.ExternalServiceName
+	at := v.In("spec").In("host")
+	host := spec.Host
 	for other := range tx.next.ServicesOwningHost(host) {
 		at.Add("host %q is the global name of %s: add the app as a client of that service instead", host, document.Mention(other))
 	}

@@ -32,7 +32,7 @@ func TestGroupClients(t *testing.T) {
 	}
 	spec, database := fleettest.GroupSpec("shop", 0, 0), fleettest.ServiceSpec(1)
 	spec.Clients = []intent.GroupClient{{Name: "scraper", Allow: []string{"GET /metrics"}}, {Name: "backup"}, {Name: "server"}}
-	database.Protocol = "TCP"
+	database.Ports[0].Protocol = "TCP"
 	m.MustApply(t, fleettest.GroupOps(t, 0, spec)...)
 	m.MustApply(t, fleettest.PutOp(t, web, fleettest.ServiceSpec(0)), fleettest.PutOp(t, fleettest.ServicePath(0, 1), database))
 	inherited, before := []string{"in0 backup all", "in0 scraper listed[GET] [/metrics]", "in1 backup all"}, m.State()

@@ -174,7 +174,7 @@ func TestHistoryOutlastsRollouts(t *testing.T) {
 	var want waves.Progress
 	for i := range 100 {
 		service := serviceOp("x")
-		service.Object.ServiceSpec().Port = 1000 + i
+		service.Object.ServiceSpec().Ports[0].Port = 1000 + i
 		start := transaction(service)
 		start.Rollout = &RolloutPlan{Strategy: waves.Strategy{Soak: "1m"}, Steps: steps}
 		s = mustApply(t, s, start)

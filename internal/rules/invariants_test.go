@@ -125,7 +125,7 @@ func checkInvariants(t testingT, s *state.State) {
 				hosts[s.Host(o)] = o.Path
 			}
 			if spec, ok := o.Spec.(*v1.ExternalServiceSpec); ok && spec.NeedsVIP() {
-				hosts[spec.ExternalServiceName] = o.Path
+				hosts[spec.Host] = o.Path
 			}
 			if r, ok := o.Spec.(*v1.RouteSpec); ok {
 				checkRuleInvariants(t, s, o.Path, r)
@@ -180,7 +180,7 @@ func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *v1.RouteS
 		}
 	}
 	if in := s.Get(p.Service()).ServiceSpec(); !in.IsHTTP() && len(r.Match)+len(names) > 0 {
-		t.Fatalf("%s matches calls of a service that speaks %s", p, in.Protocol)
+		t.Fatalf("%s matches calls of a service that speaks %s", p, in.Ports[0].Protocol)
 	}
 	for other := range s.RulesOfService(s.Get(p.Service())) {
 		theirs := other.RouteSpec()

@@ -170,7 +170,7 @@ func seededState(t testingT) *state.State {
 func TestConcurrentApply(t *testing.T) {
 	s := seededState(t)
 	service := func(name string) Command {
-		spec := &v1.ServiceSpec{App: "x", Labels: map[string]string{"app": "x"}, ServiceName: name, Port: 80, Protocol: "HTTP"}
+		spec := &v1.ServiceSpec{App: "x", Labels: map[string]string{"app": "x"}, ServiceName: name, Ports: []v1.ServicePort{{Port: 80, Protocol: "HTTP"}}}
 		return Command{Kind: Transact, ID: name, Ops: []intent.Op{putOp(lengthen("G/web/S/"+name), spec, nil)}}
 	}
 	var wg sync.WaitGroup

@@ -64,7 +64,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 	name := func(label string) string { return rapid.SampledFrom(someNames).Draw(t, label) }
 	switch p.Kind() {
 	case intent.KindCluster:
-		c := &v1.ClusterSpec{Network: new(name("network")), Authorities: []string{name("authority") + ".example"}}
+		c := &v1.ClusterSpec{Network: new(name("network")), ConfigSourceHosts: []string{name("authority") + ".example"}}
 		if rapid.Bool().Draw(t, "gateway") {
 			c.Gateways = []v1.Gateway{{Name: "ew", Role: v1.EastWest, Addresses: []string{"192.0.2.1"}}}
 		}
@@ -86,9 +86,9 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 		}
 		return g
 	case intent.KindService:
-		in := &v1.ServiceSpec{App: name("app"), Labels: map[string]string{"app": "x"}, ServiceName: name("service"), Port: 80, Protocol: "HTTP"}
+		in := &v1.ServiceSpec{App: name("app"), Labels: map[string]string{"app": "x"}, ServiceName: name("service"), Ports: []v1.ServicePort{{Port: 80, Protocol: "HTTP"}}}
 		if rapid.IntRange(0, 3).Draw(t, "protocol") == 0 {
-			in.Protocol = "TCP"
+			in.Ports[0].Protocol = "TCP"
 		}
 		if rapid.Bool().Draw(t, "global") {
 			in.GlobalName = name("host") + ".example"
@@ -97,9 +97,9 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 			in.JWT = []v1.JWTRule{{Issuer: name("issuer"), JWKSURI: "https://i.example/keys"}}
 		}
 		if rapid.Bool().Draw(t, "external") {
-			in.ExternalSupport = true
-			in.Protocol = rapid.SampledFrom([]v1.Protocol{"HTTP", "TLS", "TCP"}).Draw(t, "protocol")
-			in.ExternalName = rapid.SampledFrom([]string{"", "x.example", "y.example"}).Draw(t, "external name")
+			in.Expose = &v1.Expose{}
+			in.Ports[0].Protocol = rapid.SampledFrom([]v1.Protocol{"HTTP", "TLS", "TCP"}).Draw(t, "protocol")
+			in.Expose.Hosts = rapid.SampledFrom([][]string{nil, {"x.example"}, {"y.example"}}).Draw(t, "external name")
 		}
 		return in
 	case intent.KindClient:

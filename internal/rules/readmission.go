@@ -184,7 +184,7 @@ func callOf(st *state.State, p intent.Path) string {
 	case o.Kind() == intent.KindClient:
 		return fmt.Sprintln(intent.ClientGroup(o), o.ClientSpec().App, p.Group(), st.Get(p.Service()).ServiceSpec().App)
 	case o.Kind() == intent.KindExternalService:
-		return fmt.Sprintln(p.Group(), o.ExternalServiceSpec().App, o.ExternalServiceSpec().ExternalServiceName)
+		return fmt.Sprintln(p.Group(), o.ExternalServiceSpec().App, o.ExternalServiceSpec().Host)
 	}
 	return ""
 }
@@ -212,18 +212,22 @@ func grantsOf(o *intent.Object) (keys []string) {
 	}
 	switch s := o.Spec.(type) {
 	case *v1.ServiceSpec:
-		add(s.Scope, s.Peers, s.JWT)
+		add(s.Scope, s.CallsBetweenReplicas, s.JWT)
 		for _, port := range s.AllPorts() {
 			add("port", port.PodPort())
 		}
 		for _, port := range s.OpenPorts {
 			add("open", port)
 		}
-		if s.ExternalSupport {
-			add("external", s.External)
+		if x := s.Expose; x != nil {
+			add("expose", x.TLS, x.PathPrefix, x.HTTPSRedirect, s.OutsideCallers)
+			add("global name", len(x.Hosts) == 0)
+			for _, host := range x.Hosts {
+				add("host", host)
+			}
 		}
 		if !intent.RestrictsCallers(o) {
-			add("anyone", s.TLSMode())
+			add("anyone", s.EffectiveTLSMode())
 		}
 	case *intent.GroupSpec:
 		if !o.ClosesNamespace() {

@@ -91,7 +91,7 @@ func (r restorer) replaceObjects() {
 		}
 	}
 
-	r.releaseAuthorities()
+	r.releaseConfigSourceHosts()
 	for o := range r.backup.List(intent.KindFormerDomain, "") {
 		r.putFormerDomain(*o.FormerDomainSpec())
 	}
@@ -202,13 +202,13 @@ func (r restorer) hasSameState(own, saved *intent.Object) bool {
 	return r.isInPlace || r.base.VIP(r.base.HostWithVIP(own)) == r.backup.VIP(r.backup.HostWithVIP(saved))
 }
 
-// releaseAuthorities clears the authorities field of quarantined or retired clusters that are not in the
+// releaseConfigSourceHosts clears the configSourceHosts of quarantined or retired clusters that are not in the
 // backup, because the backup may assign those host names to other clusters.
-func (r restorer) releaseAuthorities() {
+func (r restorer) releaseConfigSourceHosts() {
 	for own := range r.base.List(intent.KindCluster, "") {
 		spec := *own.ClusterSpec()
 		if own.IsShutOut() && r.backup.Get(own.Path) == nil {
-			spec.Authorities = nil
+			spec.ConfigSourceHosts = nil
 			r.applyPut(intent.Op{Path: own.Path, Object: &intent.Object{Metadata: own.Metadata, Spec: &spec}}, own)
 		}
 	}
@@ -221,7 +221,7 @@ func (r restorer) checkNewerClusters() error {
 	for restored := range r.backup.List(intent.KindCluster, "") {
 		// Index lookups enter the read set, so a cluster that is registered concurrently makes the restore start again.
 		spec := r.next.Get(restored.Path).ClusterSpec()
-		for _, authority := range spec.Authorities {
+		for _, authority := range spec.ConfigSourceHosts {
 			for other := range r.next.Lookup(state.ByAuthority, authority) {
 				if other != restored.Path {
 					return newerClusterError(other, restored.Path, "host name "+authority)

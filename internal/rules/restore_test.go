@@ -68,10 +68,10 @@ func TestRestoreInPlace(t *testing.T) {
 	checkInvariants(t, next)
 }
 
-// TestRestoreBesideNewCluster registers a cluster with an entry in its authorities field, while a concurrent
+// TestRestoreBesideNewCluster registers a cluster with an entry in its configSourceHosts field, while a concurrent
 // restore returns the same entry to another cluster. The restore keeps the new cluster, so it must be refused.
 func TestRestoreBesideNewCluster(t *testing.T) {
-	a, b, spec := lengthen("C/acme/a"), lengthen("C/acme/b"), &v1.ClusterSpec{Authorities: []string{"x.example"}}
+	a, b, spec := lengthen("C/acme/a"), lengthen("C/acme/b"), &v1.ClusterSpec{ConfigSourceHosts: []string{"x.example"}}
 	backup := mustApply(t, newStore("store"), transaction(putOp(a, spec, nil)))
 	seen := mustApply(t, backup, transaction(deleteOp(a)))
 	_, _, err := write{Command: restoreOf(t, backup)}.applyLagging(t, seen, mustApply(t, seen, transaction(putOp(b, spec, nil))))

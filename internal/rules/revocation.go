@@ -36,7 +36,7 @@ func onlyNarrowsClient(old, next *state.State, client intent.Path) bool {
 	if before == nil || after == nil || !intent.RestrictsCallers(after) {
 		return false
 	}
-	opensToAllAddresses := after.ServiceSpec().ExternalSupport && old.ListsAddresses(before) && !next.ListsAddresses(after)
+	opensToAllAddresses := after.ServiceSpec().IsExposed() && old.ListsAddresses(before) && !next.ListsAddresses(after)
 	return !opensToAllAddresses && clientVersion{next, client}.isWithin(clientVersion{old, client})
 }
 

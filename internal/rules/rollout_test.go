@@ -85,7 +85,7 @@ func act(s *state.State, action waves.Action) Command {
 func TestRevocationKeepsHeldServiceLimited(t *testing.T) {
 	service := serviceOp("x")
 	spec := *service.Object.ServiceSpec()
-	spec.ExternalSupport, spec.ExternalName, spec.External = true, "x.example.com", &v1.External{}
+	spec.Expose = &v1.Expose{Hosts: []string{"x.example.com"}}
 	service.Object.Spec = &spec
 	client := func(name, cidr string) intent.Op {
 		return putOp(service.Path+"/clients/"+intent.Path(name), &intent.ClientSpec{App: name, CIDRs: []string{cidr}}, nil)
@@ -165,7 +165,7 @@ func TestIsRevocation(t *testing.T) {
 	as := func(name, account string) intent.Op { return client(name, intent.ClientSpec{ServiceAccount: account}) }
 	open, exposed, moved := serviceOp("x"), serviceOp("x"), groupWide("GET /b")
 	open.Object.ServiceSpec().Authorization = v1.AuthorizeOpen
-	exposed.Object.ServiceSpec().ExternalSupport, exposed.Object.ServiceSpec().ExternalName = true, "x.example.com"
+	exposed.Object.ServiceSpec().Expose = &v1.Expose{Hosts: []string{"x.example.com"}}
 	moved.Object.GroupSpec().Namespace = "moved"
 	type ops = []intent.Op
 	for name, test := range map[string]struct {

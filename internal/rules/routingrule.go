@@ -52,7 +52,7 @@ func (tx *txn) checkMirror(v *field.Violations, other intent.Path) {
 	case !in.ServiceSpec().IsHTTP():
 		v.Add("%s has no HTTP port, and only HTTP calls are mirrored", document.Mention(other))
 	case !in.ServiceSpec().IsInMesh():
-		v.Add("%s is not in the mesh (serviceMesh none), so proxies cannot mirror calls to it", document.Mention(other))
+		v.Add("%s is not in the mesh (mesh none), so proxies cannot mirror calls to it", document.Mention(other))
 	}
 }
 
@@ -67,8 +67,8 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 		at.In("mirror").In("service").Add("%s is the route's own service: use mirror.version to mirror to one of its versions",
 			other.Path.Name())
 	}
-	if service.ServiceMesh == "none" {
-		at.Add("the service is not in the mesh (serviceMesh none), and routing its calls requires a proxy")
+	if !service.IsInMesh() {
+		at.Add("the service is not in the mesh (mesh none), and routing its calls requires a proxy")
 	} else if !service.IsHTTP() {
 		for _, name := range o.RouteSpec().HTTPFields() {
 			at.In(name).Add("has no effect because the service has no HTTP port: only split is supported")
@@ -151,7 +151,7 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 				document.Mention(rule))
 		}
 		if !in.ServiceSpec().IsInMesh() {
-			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service, so the service must use serviceMesh istio",
+			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service, so the service must use mesh full or no-proxy",
 				document.Mention(rule))
 		}
 	}

@@ -86,17 +86,17 @@ func (tx *txn) checkService(in *intent.Object) error {
 	return tx.checkRoutingRules(in)
 }
 
-// checkGatewayClients rejects a port that has both externalSupport and a client with ingressGateway, in the same
+// checkGatewayClients rejects a port that has both expose and a client with ingressGateway, in the same
 // intent or in two intents for the same service.
 func (tx *txn) checkGatewayClients(in *intent.Object, v *field.Violations) {
-	const remedy = "remove externalSupport to keep your own gateway routes, or remove the client"
+	const remedy = "remove expose to keep your own gateway routes, or remove the client"
 	for _, other := range tx.next.IntentsOfService(in) {
 		switch {
 		case !intent.HaveCommonPort(in, other):
-		case in.ServiceSpec().ExternalSupport && tx.next.GatewayClient(other.Path) != nil:
-			v.In("externalSupport").Add("publishes all paths, whatever %s with ingressGateway allows: "+remedy,
+		case in.ServiceSpec().IsExposed() && tx.next.GatewayClient(other.Path) != nil:
+			v.In("expose").Add("publishes all paths, whatever %s with ingressGateway allows: "+remedy,
 				document.Mention(tx.next.GatewayClient(other.Path).Path))
-		case other.ServiceSpec().ExternalSupport && tx.next.GatewayClient(in.Path) != nil:
+		case other.ServiceSpec().IsExposed() && tx.next.GatewayClient(in.Path) != nil:
 			v.In("clients").Add("%s publishes all paths of the same port, whatever the client with ingressGateway allows: "+
 				remedy, document.Mention(other.Path))
 		}

@@ -71,7 +71,7 @@ func TestChildLimit(t *testing.T) {
 	}
 	for _, err := range []error{
 		put(at, `{"namespace":"shop"}`),
-		put(serviceAt, `{"app":"a","labels":{"a":"b"},"serviceName":"i","port":80,"protocol":"HTTP"}`),
+		put(serviceAt, `{"app":"a","labels":{"a":"b"},"serviceName":"i","ports":[{"port":80,"protocol":"HTTP"}]}`),
 		put(serviceAt+"/clients/a", `{"app":"a"}`),
 		put(serviceAt+"/clients/b", `{"app":"b"}`),
 	} {

@@ -91,7 +91,7 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 	}
 	switch spec := c.New.Spec.(type) {
 	case *v1.ClusterSpec:
-		return cmp.Or(tx.checkAuthorities(c.New, spec), tx.checkTrustDomain(c.New, spec))
+		return cmp.Or(tx.checkConfigSourceHosts(c.New, spec), tx.checkTrustDomain(c.New, spec))
 	case *intent.GroupSpec:
 		changesClients := c.Old != nil && !reflect.DeepEqual(c.Old.GroupSpec().Clients, spec.Clients)
 		if c.Old == nil || changesClients || affectsIntents(c.Old.GroupSpec(), spec) {

@@ -102,5 +102,5 @@ func deleteOp(p intent.Path) intent.Op { return intent.Op{Method: intent.Delete,
 
 // serviceOp returns the operation that adds a service to a [seededState].
 func serviceOp(name string) intent.Op {
-	return putOp(lengthen("G/web/S/"+name), &v1.ServiceSpec{App: "x", Labels: map[string]string{"app": "x"}, ServiceName: name, Port: 80, Protocol: "HTTP"}, nil)
+	return putOp(lengthen("G/web/S/"+name), &v1.ServiceSpec{App: "x", Labels: map[string]string{"app": "x"}, ServiceName: name, Ports: []v1.ServicePort{{Port: 80, Protocol: "HTTP"}}}, nil)
 }

@@ -16,8 +16,7 @@ func (s *State) RestrictsAddresses(service *intent.Object) bool {
 // ListsAddresses is like [State.RestrictsAddresses], but ignores whether the service's authorization mode
 // enforces the restriction.
 func (s *State) ListsAddresses(service *intent.Object) bool {
-	x := service.ServiceSpec().External
-	return (x != nil && x.ClientsOnly) || len(s.ClientsWithCIDRs(service.Path)) > 0
+	return service.ServiceSpec().OutsideCallers == v1.OutsideCIDRs || len(s.ClientsWithCIDRs(service.Path)) > 0
 }
 
 // RestrictsClient reports whether a client is limited to the calls that match its ALLOW rules. The

@@ -39,9 +39,13 @@ type Conflict struct {
 	Violations []field.Violation
 }
 
-// Field returns the first conflicting field of the intent, such as spec.externalName.
+// Field returns the first conflicting field of the intent, such as spec.expose.hosts. For an entry of a list, it returns the list.
 func (c *Conflict) Field() string {
-	return strings.ReplaceAll(strings.TrimPrefix(c.Violations[0].Field, "/"), "/", ".")
+	names := strings.Split(c.Violations[0].Field, "/")[1:]
+	if i := slices.IndexFunc(names, func(name string) bool { return strings.Trim(name, "0123456789") == "" }); i >= 0 {
+		names = names[:i]
+	}
+	return strings.Join(names, ".")
 }
 
 // Conflicts returns the conflicts of o, which must be an object in s or nil. Callers must not modify the

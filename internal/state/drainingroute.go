@@ -120,7 +120,7 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 		for client := range s.List(intent.KindClient, svc.Path) {
 			selectors = append(selectors, s.clientPlacement(client))
 		}
-		if spec.ExternalSupport && visibility.scope != v1.ScopeDefault { // the service's ingress gateways call other clusters
+		if spec.IsExposed() && visibility.scope != v1.ScopeDefault { // the service's ingress gateways call other clusters
 			selectors = append(selectors, visibility.servers)
 		}
 		for _, callers := range selectors {

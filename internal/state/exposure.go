@@ -21,10 +21,10 @@ import (
 func (s *State) ExternalHost(service *intent.Object) string {
 	spec := service.ServiceSpec()
 	switch {
-	case !spec.ExternalSupport:
+	case !spec.IsExposed():
 		return ""
-	case spec.ExternalName != "":
-		return spec.ExternalName
+	case len(spec.Expose.Hosts) > 0:
+		return spec.Expose.Hosts[0]
 	}
 	return s.Host(service)
 }
@@ -78,7 +78,7 @@ func certificateKey(spec *v1.ServiceSpec) string {
 // certificateText returns a service's certificates, without the private key, in comparable form.
 func certificateText(spec *v1.ServiceSpec) [3]string {
 	if c := spec.Certificates(); c != nil {
-		return [3]string{c.CredentialName, c.ServiceCertificate, c.CACertificate}
+		return [3]string{c.CredentialName, c.ServerCertificate, c.CACertificate}
 	}
 	return [3]string{}
 }
@@ -88,7 +88,7 @@ func certificateText(spec *v1.ServiceSpec) [3]string {
 // the same plain TCP port.
 func (f *conflictFinder) findExposureConflicts() {
 	spec := f.own.ServiceSpec()
-	if !spec.ExternalSupport {
+	if !spec.IsExposed() {
 		return
 	}
 	exposures, _ := spec.Exposures()
@@ -136,7 +136,7 @@ func (f *conflictFinder) findTenantWildcards() {
 			return
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName",
+			v.In("expose").In("hosts").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another host",
 				host, f.state.ExternalHost(other), document.Mention(other.Path), cluster)
 		})
 	}
@@ -176,7 +176,7 @@ func (f *conflictFinder) findNestedWildcards() {
 			continue
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: use a full host name for one of them",
+			v.In("expose").In("hosts").Add("%q overlaps %q of %s on cluster %s: use a full host name for one of them",
 				host, theirs, document.Mention(other.Path), cluster)
 		})
 	}
@@ -197,26 +197,28 @@ func (f *conflictFinder) findSameExternalName(e *v1.Exposure) {
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			claimed := func(port v1.IngressPort, remedy string) {
-				v.In("externalName").Add("%q is already claimed on the %s port of the ingress gateways in cluster %s by %s: %s",
+				v.In("expose").In("hosts").Add("%q is already claimed on the %s port of the ingress gateways in cluster %s by %s: %s",
 					host, port, cluster, document.Mention(other.Path), remedy)
 			}
 			isHTTP := e.Port.Protocol.IsHTTP()
 			switch {
 			case isSameService && f.state.HasSameExposure(f.own, other, e):
 			case isDivided && isHTTP:
-				if certificateText(spec) != certificateText(theirs) || spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
-					v.In("external").Add("%s serves other paths of %q on cluster %s: use the same externalCerts and httpsRedirect",
-						document.Mention(other.Path), host, cluster)
+				const differs = "%s serves other paths of %q on cluster %s: use the same tls and httpsRedirect"
+				if certificateText(spec) != certificateText(theirs) {
+					v.In("expose").In("tls").Add(differs, document.Mention(other.Path), host, cluster)
+				} else if spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
+					v.In("expose").In("httpsRedirect").Add(differs, document.Mention(other.Path), host, cluster)
 				}
 			case isHTTP && isDivisible:
-				claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
+				claimed(e.IngressPort, "choose another host or expose.pathPrefix")
 			case usesPort(theirs, e.IngressPort):
-				claimed(e.IngressPort, "choose another externalName")
+				claimed(e.IngressPort, "choose another host")
 			case isHTTP && spec.RedirectsToHTTPS() && usesPort(theirs, v1.IngressHTTP):
-				claimed(v1.IngressHTTP, "choose another externalName, or omit external.httpsRedirect")
+				claimed(v1.IngressHTTP, "choose another host, or omit expose.httpsRedirect")
 			case f.own.Path.Project() != other.Path.Project() && usesBrowserPort(theirs):
 				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
-				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name can belong to only one project across all ports: choose another externalName",
+				v.In("expose").In("hosts").Add("%q on cluster %s is claimed by %s, and a name can belong to only one project across all ports: choose another host",
 					host, cluster, document.Mention(other.Path))
 			}
 		})
@@ -238,19 +240,16 @@ func usesBrowserPort(spec *v1.ServiceSpec) bool {
 func (f *conflictFinder) findSameExternalPort(e *v1.Exposure) {
 	port := e.Port.Port
 	at := func(v *field.Violations) *field.Violations {
-		if i := slices.IndexFunc(f.own.ServiceSpec().Ports, func(p v1.ServicePort) bool { return p.Port == port }); i >= 0 {
-			v = v.In("ports").At(i)
-		}
-		return v.In("port")
+		return v.In("ports").At(slices.IndexFunc(f.own.ServiceSpec().Ports, e.Port.HasSameNumber)).In("port")
 	}
 	for other := range f.state.objectsAt(f.state.Lookup(ByExternalPort, strconv.Itoa(port))) {
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			switch {
 			case !intent.IsSameService(f.own, other):
-				at(v).Add("port %d of the ingress gateways in cluster %s is already claimed by %s, and plain TCP connections can't be distinguished: choose another port, or specify externalCerts",
+				at(v).Add("port %d of the ingress gateways in cluster %s is already claimed by %s, and plain TCP connections can't be distinguished: choose another port, or specify expose.tls",
 					port, cluster, document.Mention(other.Path))
 			case !f.state.HasSameExposure(f.own, other, e):
-				at(v).Add("port %d of the same service is also exposed by %s: use the same externalName and externalCerts in both, because plain TCP connections can't be distinguished",
+				at(v).Add("port %d of the same service is also exposed by %s: use the same expose.hosts and expose.tls in both, because plain TCP connections can't be distinguished",
 					port, document.Mention(other.Path))
 			}
 		})
@@ -268,7 +267,7 @@ func (f *conflictFinder) findSameExternalPort(e *v1.Exposure) {
 		}
 	}
 	f.compareOn(clusters, clusters, ExposurePart, nil, func(v *field.Violations, cluster string) {
-		at(v).Add("port %d is the %s port of gateway %s in cluster %s: choose another port, or specify externalCerts",
+		at(v).Add("port %d is the %s port of gateway %s in cluster %s: choose another port, or specify expose.tls",
 			port, purposeOfPort(first, port), first.Name, cluster)
 	})
 }
@@ -319,7 +318,7 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 		}
 	}
 	f.compareOn(clusters, clusters, ExposurePart, other, func(v *field.Violations, cluster string) {
-		v.In("externalName").Add("%q is already published by %s from cluster %s, in the same DNS zone that cluster %s uses: choose another externalName",
+		v.In("expose").In("hosts").Add("%q is already published by %s from cluster %s, in the same DNS zone that cluster %s uses: choose another host",
 			host, document.Mention(other.Path), first.ShortClusterName(), cluster)
 	})
 }

@@ -15,13 +15,13 @@ import (
 // ExternalServicesWithSameHost yields the external services that have the same namespace and host as external,
 // including external itself, in path order.
 func (s *State) ExternalServicesWithSameHost(external *intent.Object) iter.Seq[*intent.Object] {
-	host := s.Namespace(external.Path) + "/" + external.ExternalServiceSpec().ExternalServiceName
+	host := s.Namespace(external.Path) + "/" + external.ExternalServiceSpec().Host
 	return s.objectsAt(s.Lookup(ByExternalService, host))
 }
 
 // addExternalServiceKeys adds the index keys for an external service in namespace.
 func addExternalServiceKeys(namespace string, o *v1.ExternalServiceSpec, add func(Index, string)) {
-	host := o.ExternalServiceName
+	host := o.Host
 	add(ByExternalService, namespace+"/"+host)
 	add(ByExternalServiceHost, host)
 	add(ByInstanceHost, hostOfInstance(host))
@@ -54,10 +54,10 @@ func externalServiceAddressKey(namespace, address string, port int) string {
 // differently.
 func (f *conflictFinder) findExternalServiceConflicts() {
 	spec := f.own.ExternalServiceSpec()
-	for other := range f.state.objectsAt(f.state.Lookup(ByEntryHost, spec.ExternalServiceName)) {
+	for other := range f.state.objectsAt(f.state.Lookup(ByEntryHost, spec.Host)) {
 		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
-			v.In("externalServiceName").Add("host %q on cluster %s is claimed by the ServiceEntry in %s",
-				spec.ExternalServiceName, cluster, document.Mention(other.Path))
+			v.In("host").Add("host %q on cluster %s is claimed by the ServiceEntry in %s",
+				spec.Host, cluster, document.Mention(other.Path))
 		})
 	}
 	for other := range f.state.ExternalServicesWithSameHost(f.own) {
@@ -116,11 +116,11 @@ func (f *conflictFinder) findSameAddresses(spec *v1.ExternalServiceSpec) {
 	}
 	key := externalServiceAddressKey(f.state.Namespace(f.own.Path), address, spec.Port)
 	for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceAddress, key)) {
-		if other.ExternalServiceSpec().ExternalServiceName == spec.ExternalServiceName {
+		if other.ExternalServiceSpec().Host == spec.Host {
 			continue
 		}
 		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
-			v.In("endpoints").At(0).Add("port %d of %s on cluster %s is already used by another host in %s, and %s carries no host name: use the same externalServiceName for both",
+			v.In("endpoints").At(0).Add("port %d of %s on cluster %s is already used by another host in %s, and %s carries no host name: use the same host for both",
 				spec.Port, address, cluster, document.Mention(other.Path), spec.Protocol)
 		})
 	}

@@ -111,7 +111,7 @@ func (s *State) ResultsCompetingWith(o *intent.Object) iter.Seq[intent.Path] {
 		host := s.Host(o)
 		keys = []string{host, routedHost(host, ""), spec.ServiceName + "." + s.Namespace(o.Path) + ".svc"}
 	case *v1.ExternalServiceSpec:
-		keys = []string{spec.ExternalServiceName}
+		keys = []string{spec.Host}
 	case *intent.GroupSpec:
 		keys = []string{sidecarKey(spec.Namespace)}
 	}

@@ -170,7 +170,7 @@ func (s *State) namedHosts(o *intent.Object) []string {
 	case *v1.ServiceSpec:
 		hosts = []string{s.Host(o), s.ExternalHost(o), spec.ServiceName}
 	case *v1.ExternalServiceSpec:
-		hosts = []string{spec.ExternalServiceName}
+		hosts = []string{spec.Host}
 	case *intent.IstioResourceSpec:
 		var fields hostFields
 		switch r := &spec.Resource; {

@@ -143,7 +143,7 @@ func (s *State) keysOf(o *intent.Object) (keys []string) {
 func (s *State) addKeys(o *intent.Object, add func(Index, string)) {
 	switch spec := o.Spec.(type) {
 	case *v1.ClusterSpec:
-		for _, a := range spec.Authorities {
+		for _, a := range spec.ConfigSourceHosts {
 			add(ByAuthority, a)
 		}
 		if spec.TrustDomain != intent.IstioTrustDomain {

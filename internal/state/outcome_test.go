@@ -91,7 +91,7 @@ const servicePath intent.Path = "/v2/projects/shop/groups/prod/services/catalog"
 func exampleService() *intent.Object {
 	o := &intent.Object{Path: servicePath, Metadata: intent.Metadata{Name: "catalog"}}
 	o.Document, _ = intent.CBOREncoding.Marshal(v1.ServiceDocumentSpec{
-		ServiceSpec: v1.ServiceSpec{Port: 80},
+		ServiceSpec: v1.ServiceSpec{Ports: []v1.ServicePort{{Port: 80}}},
 		Clients:     []v1.ClientEntry{{Name: "blocked", ClientSpec: v1.ClientSpec{Allow: []v1.Rule{}}}},
 		Routes:      []v1.RouteEntry{{Name: "patient", RouteSpec: v1.RouteSpec{Timeout: "30s"}}},
 	})

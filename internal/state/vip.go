@@ -25,7 +25,7 @@ func (s *State) HostWithVIP(o *intent.Object) string {
 		return s.Host(o)
 	case *v1.ExternalServiceSpec:
 		if spec.NeedsVIP() {
-			return spec.ExternalServiceName
+			return spec.Host
 		}
 	}
 	return ""

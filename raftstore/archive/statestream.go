@@ -197,9 +197,6 @@ func (r *stateReader) readMagic() error {
 	if string(head[:len(stateMagic)]) != stateMagic || r.format == 0 {
 		return fmt.Errorf("%w: it does not start with a snapshot header", errCorrupt)
 	}
-	if r.format < state.OldestFormat {
-		return fmt.Errorf("the file has format %d: %w", r.format, state.ErrEarlierFormat)
-	}
 	if r.format > r.newest {
 		return fmt.Errorf("the file was written by a newer release: it has format %d, but this release only supports formats up to %d",
 			r.format, r.newest)

@@ -125,11 +125,6 @@ func TestReadDamagedState(t *testing.T) {
 		if err == nil || errors.Is(err, errCorrupt) || !strings.Contains(err.Error(), "newer") {
 			t.Errorf("error %v, want that a newer release wrote it", err)
 		}
-		earlier := bytes.Clone(stream)
-		earlier[len(testMagic)-1] = byte(state.OldestFormat - 1)
-		if _, err := decode(earlier); !errors.Is(err, state.ErrEarlierFormat) {
-			t.Errorf("error %v, want the advice to export and apply", err)
-		}
 	})
 }
 

@@ -10,7 +10,7 @@ spec:
   clusterDomain: k8s.local
   istio: {version: 1.29.6, revision: canary, rootNamespace: istio-config}
   ipFamilies: [IPv4, IPv6]
-  authorities: [a.mesh.example, 127.0.0.2, "2001:db8::a"]
+  configSourceHosts: [a.mesh.example, 127.0.0.2, "2001:db8::a"]
   dns: {provider: route53, zone: example.com}
   gateways:
   - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10, "2001:db8::10"], ports: {tls: 15443}}
@@ -53,15 +53,15 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 80
-  protocol: HTTP
-  targetPort: 8080
-  ports: [{name: grpc, port: 9000, protocol: GRPC}, {port: 5432, protocol: TCP, targetPort: 15432}]
+  ports:
+  - {port: 80, protocol: HTTP, targetPort: 8080}
+  - {name: grpc, port: 9000, protocol: GRPC}
+  - {port: 5432, protocol: TCP, targetPort: 15432}
   globalName: reviews.example
-  externalSupport: true
-  externalName: reviews.example.com
-  external: {externalCerts: {credentialName: reviews-cert}}
-  management: {sidecarProxy: "yes", tlsType: MUTUAL}
+  expose:
+    hosts: [reviews.example.com]
+    tls: {credentialName: reviews-cert}
+  tlsMode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancing: {consistentHash: {httpCookie: {name: user, path: /, ttl: 1m}}}
     circuitBreaking:
@@ -98,14 +98,14 @@ spec:
     - {weight: 90, version: {labels: {version: v1}}, cluster: a}
     - {weight: 10, version: {labels: {version: v2}}, cluster: a}
     timeout: 3s
-    retries: {attempts: 2, perTryTimeout: 1s, "on": 5xx}
+    retries: {attempts: 2, perTryTimeout: 1s, retryOn: 5xx}
     fault: {delay: {percent: 0.5, duration: 100ms}}
     headers: {request: {set: {x-a: b}, remove: [x-c]}}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: plain, project: shop, group: prod}
-spec: {app: web, port: 53, protocol: UDP, serviceMesh: none}
+spec: {app: web, port: 53, protocol: UDP, mesh: none}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
@@ -113,7 +113,7 @@ metadata: {name: pay, project: shop, group: prod}
 spec:
   app: web
   labels: {app: web}
-  externalServiceName: api.pay.example
+  host: api.pay.example
   port: 443
   resolution: STATIC
   endpoints: [203.0.113.5]
@@ -168,7 +168,7 @@ spec:
 ---
 # The key was made for this file, and protects nothing.
 apiVersion: meshwright.io/v1
-kind: AgentAuthority
+kind: AgentCA
 spec:
   certificate: |
     -----BEGIN CERTIFICATE-----
@@ -194,15 +194,15 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 80
-  protocol: HTTP
-  targetPort: 8080
-  ports: [{name: grpc, port: 9000, protocol: GRPC}, {port: 5432, protocol: TCP, targetPort: 15432}]
+  ports:
+  - {port: 80, protocol: HTTP, targetPort: 8080}
+  - {name: grpc, port: 9000, protocol: GRPC}
+  - {port: 5432, protocol: TCP, targetPort: 15432}
   globalName: reviews.example
-  externalSupport: true
-  externalName: reviews.example.com
-  external: {externalCerts: {credentialName: reviews-cert}}
-  management: {sidecarProxy: "yes", tlsType: MUTUAL}
+  expose:
+    hosts: [reviews.example.com]
+    tls: {credentialName: reviews-cert}
+  tlsMode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancing: {consistentHash: {httpCookie: {name: user, path: /, ttl: 1m}}}
     circuitBreaking:

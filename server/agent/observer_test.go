@@ -63,7 +63,7 @@ func TestPolicyChanges(t *testing.T) {
 		fleettest.FormatDocument("Service", "name: web", "port: 80, protocol: HTTP, clients: []"): {
 			{Namespace: "shop", IsForOneWorkload: true}: true,
 		},
-		fleettest.FormatDocument("ExternalService", "name: pay", "app: web, externalServiceName: pay.example, port: 443, protocol: TLS, egressGateway: true"): {
+		fleettest.FormatDocument("ExternalService", "name: pay", "app: web, host: pay.example, port: 443, protocol: TLS, egressGateway: true"): {
 			{Namespace: "istio-system", IsForOneWorkload: true}: true,
 		},
 		fleettest.FormatDocument("IstioResource", "name: all", "clusters: [mill]",

@@ -39,9 +39,9 @@ func externalServiceWithKey(t *testing.T, name string) intent.Op {
 	t.Helper()
 	pair := fleettest.KeyPair()
 	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/external-services/"+intent.Path(name), &v1.ExternalServiceSpec{
-		App: "client", Labels: map[string]string{"app": "client"}, ExternalServiceName: name + ".example", Port: 80, Protocol: "HTTP",
+		App: "client", Labels: map[string]string{"app": "client"}, Host: name + ".example", Port: 80, Protocol: "HTTP",
 		TLS: &v1.ExternalServiceTLS{
-			Mode: v1.TLSMutual, ClientCertificate: pair.ServiceCertificate, ClientPrivateKey: pair.ServicePrivateKey, CACertificate: pair.ServiceCertificate,
+			Mode: v1.OriginateMutual, ClientCertificate: pair.ServerCertificate, ClientPrivateKey: pair.ServerPrivateKey, CACertificate: pair.ServerCertificate,
 		},
 	})
 }
@@ -50,7 +50,7 @@ func externalServiceWithKey(t *testing.T, name string) intent.Op {
 // Secret or as in a PEM file.
 func hasKey(t *testing.T, data []byte) bool {
 	t.Helper()
-	encoded := fleettest.KeyPair().ServicePrivateKey
+	encoded := fleettest.KeyPair().ServerPrivateKey
 	plain, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil {
 		t.Fatal(err)
@@ -165,7 +165,7 @@ func TestSecretsAreAudited(t *testing.T) {
 	addKey := func(name string) {
 		op := externalServiceWithKey(t, name)
 		f.store.MustApply(t, op)
-		key := intent.KeyRef{Path: op.Path, Fingerprint: intent.KeyFingerprint(fleettest.KeyPair().ServicePrivateKey)}
+		key := intent.KeyRef{Path: op.Path, Fingerprint: intent.KeyFingerprint(fleettest.KeyPair().ServerPrivateKey)}
 		want = append(want, event{"audit", access.AgentName(fleettest.ClusterPath(1)), "edge/c1", []intent.KeyRef{key}})
 	}
 	addKey("first")

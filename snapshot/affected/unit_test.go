@@ -28,7 +28,7 @@ func TestUnitsOfEditedGroup(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			store := fleettest.Fleet(t, 3)
 			store.MustApply(t, fleettest.PutOp(t, uncalled, fleettest.ServiceSpec(1)),
-				fleettest.PutOp(t, external, &v1.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}))
+				fleettest.PutOp(t, external, &v1.ExternalServiceSpec{App: "client", Host: "bank.example.com", Port: 80, Protocol: "HTTP"}))
 			spec := fleettest.GroupSpec("shop", 0, 1)
 			test.edit(spec)
 			if got, _ := Units(store.MustChange(t, fleettest.PutOp(t, group, spec))); !slices.Equal(got, test.want) {

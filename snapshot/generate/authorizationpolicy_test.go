@@ -76,7 +76,7 @@ func TestDeletions(t *testing.T) {
 	alsoDescribed := func(path intent.Path, change func(*v1.ServiceSpec)) write {
 		return func(t *testing.T, m *fleettest.MemoryStore) intent.Op {
 			spec := fleettest.CopySpec(ledger, m.State().Get(ledger).ServiceSpec())
-			spec.ExternalSupport = false
+			spec.Expose = nil
 			change(spec)
 			return fleettest.PutOp(t, path, spec)
 		}
@@ -115,7 +115,7 @@ func TestDeletions(t *testing.T) {
 		{"cidrs of a client without namespaces", one(client(office, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 		{"the last client with cidrs", remove(auditor, office), narrower},
 		{"the last cidrs", append(remove(office), client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
-		{"the service with the cidrs, while another exposes its Kubernetes Service", append(one(alsoDescribed(vault, func(s *v1.ServiceSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
+		{"the service with the cidrs, while another exposes its Kubernetes Service", append(one(alsoDescribed(vault, func(s *v1.ServiceSpec) { s.Expose = &v1.Expose{} })), remove(ledger)...), narrower},
 		{"cidrs of a client with namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 
 		{"jwt as an empty list", one(service(func(s *v1.ServiceSpec) { s.JWT = []v1.JWTRule{} })), "/spec/jwt"},
@@ -228,8 +228,8 @@ func bankFleet(t *testing.T) *fleettest.MemoryStore {
 		fleettest.PutOp(t, bank, &intent.GroupSpec{Namespace: "bank", Placements: []intent.Placement{on("ledger", 0), on("teller", 1), on("clerk", 1)}, ServiceAccounts: map[string]string{"teller": "teller"}}),
 		fleettest.PutOp(t, branch, &intent.GroupSpec{Namespace: "branch", Placements: []intent.Placement{on("auditor", 0)}}),
 		fleettest.PutOp(t, ledger, &v1.ServiceSpec{
-			App: "ledger", Labels: map[string]string{"app": "ledger"}, ServiceName: "ledger", Port: 80, Protocol: "HTTP",
-			ExternalSupport: true, JWT: []v1.JWTRule{known, public},
+			App: "ledger", Labels: map[string]string{"app": "ledger"}, ServiceName: "ledger", Ports: []v1.ServicePort{{Port: 80, Protocol: "HTTP"}},
+			Expose: &v1.Expose{}, JWT: []v1.JWTRule{known, public},
 		}))
 	client := func(path intent.Path, spec *intent.ClientSpec, rules map[string]*v1.ClientRuleSpec) {
 		spec.App, spec.Labels = path.Name(), map[string]string{"app": path.Name()}

@@ -97,7 +97,7 @@ const twinSuffix = "-twin"
 func withTwins(t testing.TB, st *state.State) *state.State {
 	for i, cluster := range slices.Collect(st.List(intent.KindCluster, "")) {
 		spec := fleettest.CopySpec(cluster.Path, cluster.ClusterSpec())
-		spec.Network, spec.Authorities = new(fmt.Sprint("twin-", i)), nil
+		spec.Network, spec.ConfigSourceHosts = new(fmt.Sprint("twin-", i)), nil
 		if spec.TrustDomain != intent.IstioTrustDomain {
 			spec.TrustDomain = "twin-" + spec.TrustDomain
 		}
@@ -161,7 +161,7 @@ func TestClassHasEveryField(t *testing.T) {
 		// A cluster whose objects contain these values has a class of its own, and a service's class includes its scope.
 		[]string{"spec.Network", "spec.Region", "spec.Zone", "spec.Gateways.Addresses", "spec.DNS.Provider", "spec.DNS.Zone"},
 		// No unit reads these.
-		[]string{"spec.IsTrustDomainAssumed", "spec.Authorities", "spec.AllowUnauthenticated", "spec.Probes"},
+		[]string{"spec.IsTrustDomainAssumed", "spec.ConfigSourceHosts", "spec.AllowUnauthenticated", "spec.Probes"},
 		[]string{"spec.ReportFailedCalls", "spec.FailedCallsAddress"},
 		// A retired cluster has no units.
 		[]string{"spec.Retired"},

@@ -160,9 +160,9 @@ func authority(o *plan.ExternalCall) string {
 		usual = 443
 	}
 	if o.Spec.TargetPort() == usual {
-		return o.Spec.ExternalServiceName
+		return o.Spec.Host
 	}
-	return fmt.Sprintf("%s:%d", o.Spec.ExternalServiceName, o.Spec.TargetPort())
+	return fmt.Sprintf("%s:%d", o.Spec.Host, o.Spec.TargetPort())
 }
 
 // restrictAlias returns a policy that prevents other apps from using alias. Without it, any workload that can

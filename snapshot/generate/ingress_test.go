@@ -100,7 +100,7 @@ func TestKeyStaysInSecret(t *testing.T) {
 	for o := range st.List(intent.KindService, "") {
 		service = o.ServiceSpec()
 	}
-	key := service.External.ExternalCerts.ServicePrivateKey
+	key := service.Expose.TLS.ServerPrivateKey
 	if n := strings.Count(manifests, key); n != 1 || strings.Contains(problems, key) {
 		t.Errorf("the key is there %d times, want once; problems: %s", n, problems)
 	}

@@ -23,9 +23,9 @@ func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 	record.Gateways = []v1.Gateway{{Name: "in", Role: v1.Ingress, Namespace: "edge", Selector: map[string]string{"istio": "in"}}}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)))
 	spec := fleettest.ServiceSpec(0)
-	spec.Management, spec.Authorization = &v1.Management{SidecarProxy: "no"}, v1.AuthorizeClients
+	spec.Mesh, spec.Authorization = v1.MeshNoProxy, v1.AuthorizeClients
 	op := fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
-	op.Object.ServiceSpec().ExternalSupport = true
+	op.Object.ServiceSpec().Expose = &v1.Expose{}
 	client := fleettest.ServicePath(0, 0) + "/clients/c"
 	m.MustApply(t, op, fleettest.PutOp(t, client, fleettest.ClientSpec()))
 	m.MustApply(t, fleettest.RemoveOp(client))

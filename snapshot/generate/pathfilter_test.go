@@ -27,7 +27,7 @@ func generateCatalog(t *testing.T, groupFields, serviceFields string, below map[
 	specs := map[string]string{
 		cluster:                `"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"]}]`,
 		group:                  groupFields + `"namespace":"shop","placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]`,
-		service:                serviceFields + `"app":"web","labels":{"app":"catalog"},"serviceName":"catalog","port":80,"targetPort":8080,"protocol":"HTTP","ports":[{"port":90,"targetPort":9090,"protocol":"HTTP"}]`,
+		service:                serviceFields + `"app":"web","labels":{"app":"catalog"},"serviceName":"catalog","ports":[{"port":80,"protocol":"HTTP","targetPort":8080},{"port":90,"targetPort":9090,"protocol":"HTTP"}]`,
 		service + "/clients/c": `"app":"web","labels":{"app":"cart"},"serviceAccount":"cart","namespaces":["office"],"cidrs":[]`,
 	}
 	for path, spec := range below {
@@ -45,7 +45,7 @@ func TestPathFilterPorts(t *testing.T) {
 	const (
 		items   = `"action":"ALLOW","url":["/items/*"]`
 		anyPath = `"action":"ALLOW","url":["*"]`
-		prefix  = `"externalSupport":true,"external":{"pathPrefix":"/api"},`
+		prefix  = `"expose":{"pathPrefix":"/api"},`
 	)
 	for name, c := range map[string]struct {
 		group, service, clientRule string

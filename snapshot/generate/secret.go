@@ -17,8 +17,8 @@ func addIngressSecrets(x *plan.Ingress, out output) {
 		return
 	}
 	data := map[string][]byte{
-		corev1.TLSCertKey:       decodePEM(x.Certificates.ServiceCertificate),
-		corev1.TLSPrivateKeyKey: decodePEM(x.Certificates.ServicePrivateKey),
+		corev1.TLSCertKey:       decodePEM(x.Certificates.ServerCertificate),
+		corev1.TLSPrivateKeyKey: decodePEM(x.Certificates.ServerPrivateKey),
 	}
 	if x.IsMutual {
 		data[corev1.ServiceAccountRootCAKey] = decodePEM(x.Certificates.CACertificate) // ca.crt

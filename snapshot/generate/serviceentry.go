@@ -204,7 +204,7 @@ func absoluteName(name string) string { return name + "." }
 // endpoint to TLS passthrough gateways.
 func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) map[string]string {
 	labels := map[string]string{}
-	if e.TLSMode == v1.TLSMutual {
+	if e.TLSMode == v1.TLSIstioMutual {
 		labels["security.istio.io/tlsMode"] = "istio"
 	}
 	for _, subset := range e.Subsets {

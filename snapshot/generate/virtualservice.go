@@ -96,10 +96,10 @@ func httpRoute(r *plan.HTTPRoute) *networking.HTTPRoute {
 		route.Route = append(route.Route, &networking.HTTPRouteDestination{Destination: d.Destination, Weight: d.Weight})
 	}
 	if s.Rewrite != nil {
-		route.Rewrite = &networking.HTTPRewrite{Uri: s.Rewrite.URI, Authority: s.Rewrite.Authority}
+		route.Rewrite = &networking.HTTPRewrite{Uri: s.Rewrite.Path, Authority: s.Rewrite.Authority}
 	}
 	if d := s.Redirect; d != nil {
-		route.Redirect = &networking.HTTPRedirect{Uri: d.URI, Authority: d.Authority, Scheme: d.Scheme, RedirectCode: uint32(d.Status)}
+		route.Redirect = &networking.HTTPRedirect{Uri: d.Path, Authority: d.Authority, Scheme: d.Scheme, RedirectCode: uint32(d.Status)}
 	}
 	if r.Mirror != nil {
 		route.Mirror = destination(*r.Mirror)
@@ -164,7 +164,7 @@ func httpRetries(r *v1.Retries) *networking.HTTPRetry {
 	out := &networking.HTTPRetry{Attempts: int32(r.Attempts)}
 	if r.Attempts > 0 { // without attempts, Istio rejects the other fields
 		out.PerTryTimeout = protoDuration(r.PerTryTimeout)
-		out.RetryOn = r.On
+		out.RetryOn = r.RetryOn
 	}
 	return out
 }

@@ -136,7 +136,7 @@ func TestExports(t *testing.T) {
 func TestHeaderValuesAreLiteral(t *testing.T) {
 	var got []string
 	rule := map[string]string{"/routes/r": `"headers":{"request":{"add":{"a":"5%"}},"response":{"set":{"link":"</caf%C3%A9.css>"}}}`}
-	for _, config := range generateCatalog(t, `"gatewayApi":true,`, `"externalSupport":true,`, rule) {
+	for _, config := range generateCatalog(t, `"gatewayApi":true,`, `"expose":{},`, rule) {
 		if spec, ok := config.Spec.(*networking.VirtualService); ok {
 			headers := spec.Http[0].Headers
 			got = append(got, config.Namespace+" "+headers.Request.Add["a"]+" "+headers.Response.Set["link"])

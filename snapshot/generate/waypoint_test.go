@@ -63,7 +63,7 @@ func TestWaypointRoutesFitRelease(t *testing.T) {
 	}{{"", 302, true}, {"", 307, false}, {"1.29.6", 307, false}, {"1.30.0", 307, true}} {
 		m := fleettest.NewMemoryStore()
 		record, group, service := fleettest.ClusterSpec(0), fleettest.GroupSpec("shop", 0, 0), fleettest.ServiceSpec(0)
-		record.Istio, group.DataPlane, service.TargetPort = &v1.IstioInstall{Version: test.version}, v1.Ambient, 8080
+		record.Istio, group.DataPlane, service.Ports[0].TargetPort = &v1.IstioInstall{Version: test.version}, v1.Ambient, 8080
 		path := fleettest.ServicePath(0, 0)
 		m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, path, service),
 			fleettest.PutOp(t, path+"/routes/r", &v1.RouteSpec{Timeout: "1s", Match: []v1.Match{{Methods: []string{"GET"}}}}),

@@ -227,7 +227,7 @@ func (t *Translation) redirect(d *v1.Redirect) *gatewayv1.HTTPRequestRedirectFil
 	out := &gatewayv1.HTTPRequestRedirectFilter{
 		StatusCode: new(cmp.Or(d.Status, 301)),
 		Hostname:   t.hostname(d.Authority),
-		Path:       t.fullPath(d.URI),
+		Path:       t.fullPath(d.Path),
 	}
 	if *out.StatusCode > 302 {
 		t.requireIstio(30)
@@ -248,8 +248,8 @@ func (t *Translation) redirect(d *v1.Redirect) *gatewayv1.HTTPRequestRedirectFil
 // is the whole path if the match is exact.
 func (t *Translation) rewrite(r *v1.Rewrite, blocks []plan.RouteMatch) *gatewayv1.HTTPURLRewriteFilter {
 	isPart := func(m plan.RouteMatch) bool { return m.Path.Exact == "" }
-	t.require(r.URI == "" || (len(blocks) > 0 && !slices.ContainsFunc(blocks, isPart)))
-	return &gatewayv1.HTTPURLRewriteFilter{Hostname: t.hostname(r.Authority), Path: t.fullPath(r.URI)}
+	t.require(r.Path == "" || (len(blocks) > 0 && !slices.ContainsFunc(blocks, isPart)))
+	return &gatewayv1.HTTPURLRewriteFilter{Hostname: t.hostname(r.Authority), Path: t.fullPath(r.Path)}
 }
 
 func (t *Translation) fullPath(path string) *gatewayv1.HTTPPathModifier {

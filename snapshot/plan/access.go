@@ -147,9 +147,9 @@ func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.int
 // an ALLOW policy without rules refuses every call. Without any ALLOW policy, Istio would allow all callers.
 // Package generate merges the ALLOW policies into one object.
 func clientPolicies(p *service, out *report) (policies []Policy) {
-	if p.spec.TLSMode() == v1.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
+	if p.spec.EffectiveTLSMode() == v1.TLSDisable && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
 		out.problem(warning.MutualTLSRequired, p.intent.Path,
-			"calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType NONE disables")
+			"calls from clients in the same cluster are refused: clients are identified by mutual TLS, which tlsMode DISABLE disables")
 	}
 
 	hasAllow := false
@@ -214,8 +214,8 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	case p.callsOnlyThroughIngress(c):
 		if len(outsidePorts(p.state, p.intent)) == 0 {
 			out.problem(warning.AppNotPlaced, c.Path,
-				"the client's app is not placed on any cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (externalSupport)",
-				v1.TLSMutual, c.Spec.App)
+				"the client's app is not placed on any cluster, and with tlsMode %s the service refuses calls from outside the mesh, even from the client's cidrs: set plaintext: true if the client has no sidecar, place app %s on a cluster, or have the client call through an ingress gateway (expose)",
+				v1.TLSIstioMutual, c.Spec.App)
 		}
 		return Callers{}
 	case p.state.IsOutsideClient(p.state.Get(c.Path)):
@@ -264,7 +264,7 @@ func separatePlaintext(p *service, c *Client, addresses *Addresses) *Addresses {
 		return nil
 	}
 	limited := *addresses
-	limited.IsMutualTLSOnly = !c.Spec.Plaintext && p.intent.ServiceSpec().TLSMode() == v1.TLSMutual
+	limited.IsMutualTLSOnly = !c.Spec.Plaintext && p.intent.ServiceSpec().EffectiveTLSMode() == v1.TLSIstioMutual
 	return &limited
 }
 

@@ -288,7 +288,7 @@ func dropRewrites(p *service, out *report) {
 	for i, r := range p.rules {
 		spec := *r.Spec
 		if w := spec.Rewrite; w != nil {
-			changesCheckedPath := w.URI != "" && checksPaths
+			changesCheckedPath := w.Path != "" && checksPaths
 			changesCheckedHost := w.Authority != "" && (checksHeader("host") || checksHeader(":authority"))
 			if changesCheckedPath || changesCheckedHost {
 				spec.Rewrite = nil

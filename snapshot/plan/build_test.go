@@ -40,7 +40,7 @@ func TestBuildMutualTLS(t *testing.T) {
 	}{
 		"default":      {func(*v1.ServiceSpec) {}, &plan.MutualTLS{IsRequired: true, Origins: origins}},
 		"an open port": {func(s *v1.ServiceSpec) { s.OpenPorts = []int{9090} }, &plan.MutualTLS{IsRequired: true, PlainPorts: []int{9090}, Origins: origins}},
-		"no sidecar":   {func(s *v1.ServiceSpec) { s.ServiceMesh = "none" }, nil},
+		"no sidecar":   {func(s *v1.ServiceSpec) { s.Mesh = v1.MeshNone }, nil},
 	} {
 		store, spec := fleettest.Fleet(t, 2), fleettest.ServiceSpec(0)
 		test.edit(spec)
@@ -53,7 +53,7 @@ func TestBuildMutualTLS(t *testing.T) {
 }
 
 // TestIngressOfSharedService checks that an ingress routes to other clusters only if the service has the
-// required ServiceEntries, which depends on all of the service's intents. With tlsType SIMPLE, all ports must
+// required ServiceEntries, which depends on all of the service's intents. With tlsMode SIMPLE, all ports must
 // be TLS ports.
 func TestIngressOfSharedService(t *testing.T) {
 	type result struct {
@@ -72,9 +72,9 @@ func TestIngressOfSharedService(t *testing.T) {
 		store.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 
 		exposed, other := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
-		exposed.TargetPort, exposed.ExternalSupport, exposed.ExternalName, exposed.Scope = 8080, true, "shop.example.com", v1.ScopeFleet
-		exposed.Protocol, exposed.Management = "TLS", &v1.Management{TLSType: v1.TLSSimple}
-		other.Port, other.TargetPort, other.Protocol, other.Management = 9090, 9090, protocol, exposed.Management
+		exposed.Ports[0].TargetPort, exposed.Expose, exposed.Scope = 8080, &v1.Expose{Hosts: []string{"shop.example.com"}}, v1.ScopeFleet
+		exposed.Ports[0].Protocol, exposed.TLSMode = "TLS", v1.TLSSimple
+		other.Ports[0].Port, other.Ports[0].TargetPort, other.Ports[0].Protocol, other.TLSMode = 9090, 9090, protocol, exposed.TLSMode
 		_, st, _ := store.MustChange(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), exposed), fleettest.PutOp(t, fleettest.ServicePath(0, 1), other))
 
 		unit := plan.Build(st, st.Get(fleettest.ServicePath(0, 0)), st.Get(fleettest.ClusterPath(0)))

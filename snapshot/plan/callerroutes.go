@@ -50,7 +50,7 @@ type CallShare struct {
 	// Clusters lists tiers of clusters in failover order. Proxies use a tier only when all instances in the
 	// earlier tiers fail.
 	Clusters [][]intent.Path
-	TLSMode  string // the connection's TLS mode, as in [v1.Management]
+	TLSMode  v1.TLSMode // the connection's TLS mode, as in [v1.TLSMode]
 }
 
 // An IngressPort is an ingress gateway port on which callers outside the mesh reach a service.
@@ -59,7 +59,7 @@ type IngressPort struct {
 	Port    int
 	Gateway *v1.Gateway
 	Service v1.ServicePort // the service port that calls are forwarded to
-	TLSMode string         // the TLS mode of the caller's connection to the gateway
+	TLSMode v1.TLSMode     // the TLS mode of the caller's connection to the gateway
 
 	Conditions []v1.Condition // conditions that calls must meet to pass the gateway
 	IsRefused  bool           // the gateway refuses all calls
@@ -200,7 +200,7 @@ func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port v1.Serv
 	if isAmbient || p.Ambient.Plane == v1.Ambient {
 		for _, route := range routes {
 			for i := range route.Shares {
-				route.Shares[i].TLSMode = v1.TLSMutual // ztunnel and waypoints use HBONE, which is always mutual TLS.
+				route.Shares[i].TLSMode = v1.TLSIstioMutual // ztunnel and waypoints use HBONE, which is always mutual TLS.
 			}
 		}
 	}
@@ -274,7 +274,7 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 	var out []IngressPort
 	for _, g := range x.Gateways {
 		for _, e := range x.Listeners {
-			in := IngressPort{Host: x.Host, Port: e.GatewayPorts(g)[0], Gateway: g, Service: e.Port, TLSMode: v1.TLSNone}
+			in := IngressPort{Host: x.Host, Port: e.GatewayPorts(g)[0], Gateway: g, Service: e.Port, TLSMode: v1.TLSDisable}
 			switch {
 			case x.IsMutual && e.IsTerminated():
 				in.TLSMode = v1.TLSMutual
@@ -392,7 +392,7 @@ func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canM
 // share, unless the service's locality setting assigns weights to clusters.
 func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	selected := selectorOf(p, to.Subset)
-	share := CallShare{Weight: to.Weight, Host: to.Host, Subset: to.Subset, TLSMode: p.spec.TLSMode()}
+	share := CallShare{Weight: to.Weight, Host: to.Host, Subset: to.Subset, TLSMode: p.spec.EffectiveTLSMode()}
 	if selected.version != nil {
 		share.Version = maps.Clone(selected.version.Labels)
 	}
@@ -401,7 +401,7 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 		return []CallShare{share}
 	}
 	if p.IsInMesh && hasRemoteEndpoint(servers) {
-		share.TLSMode = v1.TLSMutual
+		share.TLSMode = v1.TLSIstioMutual
 	}
 	isWeighted := len(servers) > 1 && p.Locality.Mode == "weighted"
 	switch {

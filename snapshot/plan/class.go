@@ -268,7 +268,7 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 	}
 	for _, in := range related {
 		spec := in.ServiceSpec()
-		s := relatedService{servers: st.ServerClusters(in), scope: st.Visibility(in).Scope(), isExposed: spec.ExternalSupport}
+		s := relatedService{servers: st.ServerClusters(in), scope: st.Visibility(in).Scope(), isExposed: spec.IsExposed()}
 		hasPeers := s.scope != v1.ScopeDefault && s.scope != v1.ScopeCluster
 		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the service's other clusters
 		s.isUnique = !isComplete || (hasPeers && listsPeers)

@@ -65,7 +65,7 @@ func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 	}
 	if !zone.Contains(x.Host) {
 		out.problem(warning.DNSNameNotPublished, p.intent.Path,
-			"%s is not published, because it is not in this cluster's DNS zone %s: choose an externalName in that zone",
+			"%s is not published, because it is not in this cluster's DNS zone %s: choose a host in that zone",
 			x.Host, zone.Zone)
 		return nil
 	}

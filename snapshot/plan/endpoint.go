@@ -66,7 +66,7 @@ func findEndpoints(p *service, out *report) {
 				path.ShortClusterName())
 		} else if !p.spec.HasSidecar() {
 			out.clusterProblem(warning.RemoteCallsNeedSidecar, p.intent.Path, path,
-				"the instances on cluster %s are unreachable from this cluster: calls between clusters use mutual TLS, but management.sidecarProxy is no, so there is no sidecar to terminate it",
+				"the instances on cluster %s are unreachable from this cluster: calls between clusters use mutual TLS, but mesh is no-proxy, so there is no sidecar to terminate it",
 				path.ShortClusterName())
 		} else if !p.state.DataPlane(group, p.spec.App, server).HasSidecars() {
 			out.clusterProblem(warning.AmbientRemoteCallsUnsupported, p.intent.Path, path,

@@ -31,7 +31,7 @@ type Entry struct {
 	Endpoints    []Endpoint
 	Clients      []intent.Path // the clients that need the entry
 
-	TLSMode       string // as in [v1.Management]
+	TLSMode       v1.TLSMode // as in [v1.TLSMode]
 	LoadBalancing *v1.LoadBalancing
 	Keepalive     *Keepalive // may be nil
 	Subsets       []Subset
@@ -102,7 +102,7 @@ func planGatewayEntries(p *service) (out []Entry) {
 		e := newEntry(p, p.EastWestGateway.Namespace, []Endpoint{p.localEndpoint()})
 		e.Host = host
 		e.IsForGateway = true
-		e.TLSMode = v1.TLSMutual
+		e.TLSMode = v1.TLSIstioMutual
 		e.Subsets = gatewaySubsets(p)
 		if selectsVersions(p) {
 			e.SelectsPods = true
@@ -216,9 +216,9 @@ func planEntry(p *service, e *Entry, out *report) {
 	if e.CrossesClusters() {
 		if p.needsSimpleTLS() {
 			out.limitation(warning.TLSModeOverridden, p.intent.Path,
-				"management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
+				"tlsMode SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
 		}
-		e.TLSMode = v1.TLSMutual
+		e.TLSMode = v1.TLSIstioMutual
 	}
 	e.LoadBalancing = entryLoadBalancing(p, e, out)
 	e.Keepalive = newKeepalive(p.statedKeepalive, e.Endpoints)

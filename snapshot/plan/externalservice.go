@@ -86,7 +86,7 @@ func (e *ExternalService) HasCredentials() bool {
 }
 
 func newExternalService(st *state.State, unit, cluster *intent.Object) *ExternalService {
-	e := &ExternalService{Namespace: st.Namespace(unit.Path), Host: unit.ExternalServiceSpec().ExternalServiceName}
+	e := &ExternalService{Namespace: st.Namespace(unit.Path), Host: unit.ExternalServiceSpec().Host}
 	for other := range st.ExternalServicesWithSameHost(unit) {
 		if !Concerns(st, other, cluster) {
 			continue

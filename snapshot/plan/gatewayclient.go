@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// gatewayCallers returns the Callers for a client with ingressGateway. Unlike externalSupport, such a client
+// gatewayCallers returns the Callers for a client with ingressGateway. Unlike expose, such a client
 // generates no routes, and admits only the gateways of the cluster that runs the pods.
 func gatewayCallers(p *service, c *Client, out *report) Callers {
 	return Callers{Identities: gatewayIdentities(p.ownTrustDomain(), admittedGateways(p, c, out))}

@@ -184,8 +184,8 @@ func chooseCertificates(p *service, x *Ingress, exposures []v1.Exposure, out *re
 	}
 	switch {
 	case len(ended) == 0:
-		out.problem(warning.ExternalCertsIgnored, p.intent.Path,
-			"external.externalCerts has no effect, because the service terminates TLS itself")
+		out.problem(warning.ExposeTLSIgnored, p.intent.Path,
+			"expose.tls has no effect, because the service terminates TLS itself")
 		return others
 	case certs.CredentialName != "":
 		x.Credential = certs.CredentialName

@@ -48,7 +48,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 			e.Clients = c.Clients
 			e.TLSMode = p.TLSMode
 			if e.CrossesClusters() {
-				e.TLSMode = v1.TLSMutual
+				e.TLSMode = v1.TLSIstioMutual
 			}
 			e.LoadBalancing = entryLoadBalancing(p, &e, nil)
 			e.Keepalive = newKeepalive(p.statedKeepalive, e.Endpoints)

@@ -25,7 +25,7 @@ func MayHaveLimitations(st *state.State, svc *intent.Object) bool {
 	return slices.ContainsFunc(st.IntentsOfService(svc), func(o *intent.Object) bool {
 		spec := o.ServiceSpec()
 		choosesBalancing := spec.TrafficPolicy != nil && spec.TrafficPolicy.LoadBalancing != nil
-		usesOwnTLS := spec.TLSMode() == v1.TLSSimple || hasTLSPort(spec.AllPorts())
+		usesOwnTLS := spec.EffectiveTLSMode() == v1.TLSSimple || hasTLSPort(spec.AllPorts())
 		return spec.Headless || !spec.HasSidecar() || choosesBalancing || usesOwnTLS
 	})
 }

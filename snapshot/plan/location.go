@@ -79,7 +79,7 @@ func canLeaveKubernetesHost(p *service, out *report) bool {
 	case p.usesCalledAddress():
 		stay("calls", "they are sent to the address that the app dialed")
 	case p.needsSimpleTLS():
-		stay("calls", "management.tlsType is SIMPLE")
+		stay("calls", "tlsMode is SIMPLE")
 	case p.hasOwnVirtualService():
 		stay("calls", "an IstioResource routes them")
 	default:

@@ -45,7 +45,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 			continue
 		}
 		m.Origins = append(m.Origins, o.Path)
-		isMutual := spec.TLSMode() == v1.TLSMutual && !spec.IsAudited()
+		isMutual := spec.EffectiveTLSMode() == v1.TLSIstioMutual && !spec.IsAudited()
 		m.IsRequired = m.IsRequired || isMutual
 		if ports := TargetPorts(spec.AllPorts()); isMutual && !AdmitsPlaintextClient(p.state, o) {
 			closed = append(closed, ports...)
@@ -56,7 +56,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 	if !m.IsRequired {
 		return m
 	}
-	wantsPlaintext := p.TLSMode != v1.TLSMutual || AdmitsPlaintextClient(p.state, p.intent)
+	wantsPlaintext := p.TLSMode != v1.TLSIstioMutual || AdmitsPlaintextClient(p.state, p.intent)
 	for _, port := range append(open, allOpenPorts(p)...) {
 		if !slices.Contains(closed, port) {
 			number, _ := strconv.Atoi(port) // formatted by TargetPorts
@@ -75,17 +75,14 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 // Istio uses only one traffic policy for a host, so a policy that merely turns on mutual TLS would displace the
 // app's own. Audit mode always uses auto mTLS, because it must not break calls to pods that have no sidecar yet.
 func usesAutoMTLS(p *service) bool {
-	if p.TLSMode != v1.TLSMutual {
+	if p.TLSMode != v1.TLSIstioMutual {
 		return false
 	}
 	if !slices.ContainsFunc(p.intents, func(o *intent.Object) bool { return !o.ServiceSpec().IsAudited() }) {
 		return true
 	}
 
-	statesMode := slices.ContainsFunc(p.intents, func(o *intent.Object) bool {
-		m := o.ServiceSpec().Management
-		return m != nil && m.TLSType == v1.TLSMutual
-	})
+	statesMode := slices.ContainsFunc(p.intents, func(o *intent.Object) bool { return o.ServiceSpec().TLSMode == v1.TLSIstioMutual })
 	// If callers choose the pod's address, Istio decides for all pods at once, so one pod without a sidecar would fail
 	// all calls.
 	dialsPods := p.IsHeadless || (p.LoadBalancing != nil && p.LoadBalancing.Type == "PASSTHROUGH")
@@ -107,10 +104,10 @@ func checkSimpleTLS(p *service, out *report) {
 	}
 	if p.spec.IsHTTP() {
 		out.problem(warning.SimpleTLSOnHTTPPort, p.intent.Path,
-			"with management.tlsType SIMPLE, calls to HTTP ports from within the cluster fail, because sidecars refuse application TLS on those ports: change the ports' protocol to HTTPS, or use MUTUAL")
+			"with tlsMode SIMPLE, calls to HTTP ports from within the cluster fail, because sidecars refuse application TLS on those ports: change the ports' protocol to HTTPS, or use ISTIO_MUTUAL")
 	}
 	if len(p.clients) > 0 && p.restrictsCallers() {
 		out.problem(warning.MutualTLSRequired, p.intent.Path,
-			"calls from clients in the same cluster are refused: clients are identified by mutual TLS, which management.tlsType SIMPLE does not use")
+			"calls from clients in the same cluster are refused: clients are identified by mutual TLS, which tlsMode SIMPLE does not use")
 	}
 }

@@ -51,7 +51,7 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	}
 	if p.spec.IsInMesh() {
 		out.limitation(warning.IdentityNotEnforced, p.intent.Path,
-			"NOT ENFORCED BY IDENTITY: management.sidecarProxy is no, so no proxy authenticates callers. Instead, a NetworkPolicy in the cluster's bundle limits calls to the declared clients' namespaces, pods and CIDRs. It filters by port only, and works only if the cluster's network enforces NetworkPolicies")
+			"NOT ENFORCED BY IDENTITY: mesh is no-proxy, so no proxy authenticates callers. Instead, a NetworkPolicy in the cluster's bundle limits calls to the declared clients' namespaces, pods and CIDRs. It filters by port only, and works only if the cluster's network enforces NetworkPolicies")
 	}
 	var rules []NetworkRule
 	var origins []intent.Path
@@ -68,7 +68,7 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	for _, c := range callers {
 		rules = append(rules, networkRules(c, limited)...)
 	}
-	if g := p.clusterSpec.Gateway(v1.Ingress); g != nil && p.spec.ExternalSupport {
+	if g := p.clusterSpec.Gateway(v1.Ingress); g != nil && p.spec.IsExposed() {
 		// Clients outside the mesh call through the ingress gateway, which authenticates them.
 		from := []Peer{{Namespace: g.Namespace, Labels: g.Selector}}
 		rules = append(rules, NetworkRule{Peers: from, Ports: policyPorts(p.Ports, nil)})

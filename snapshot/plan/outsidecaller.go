@@ -80,11 +80,11 @@ func checksRemoteIP(st *state.State, svc *intent.Object) bool {
 func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 	if l.Port.Protocol.IsHTTP() {
 		isLimited := p.spec.NeedsOutsideToken() || len(limitingServices(p.state, p.podServices(), &l.Exposure)) > 0
-		l.IsClosed = isLimited && (p.spec.TLSMode() != v1.TLSMutual || p.inRootNamespace())
+		l.IsClosed = isLimited && (p.spec.EffectiveTLSMode() != v1.TLSIstioMutual || p.inRootNamespace())
 		if l.IsClosed {
 			out.problem(warning.OutsideCallersRefused, p.intent.Path,
-				"all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use management.tlsType %s, and run outside Istio's root namespace",
-				v1.TLSMutual)
+				"all requests from outside the mesh are refused: to check cidrs and tokens, the pods must have a sidecar, use tlsMode %s, and run outside Istio's root namespace",
+				v1.TLSIstioMutual)
 		}
 		return true
 	}
@@ -218,10 +218,10 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	if x == nil {
 		return nil
 	}
-	if p.spec.TLSMode() != v1.TLSMutual {
+	if p.spec.EffectiveTLSMode() != v1.TLSIstioMutual {
 		out.problem(warning.OutsideCallersRefused, p.intent.Path,
-			"calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which management.tlsType %s does not use. Use MUTUAL, or set authorization to open",
-			p.spec.TLSMode())
+			"calls from outside the mesh are refused: ingress gateways are identified by mutual TLS, which tlsMode %s does not use. Use ISTIO_MUTUAL, or set authorization to open",
+			p.spec.EffectiveTLSMode())
 	}
 
 	var scopes []Scope
@@ -240,7 +240,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 				if other.Path == p.intent.Path {
 					continue
 				}
-				if !intent.IsSameService(other, p.intent) || other.ServiceSpec().ExternalSupport {
+				if !intent.IsSameService(other, p.intent) || other.ServiceSpec().IsExposed() {
 					out.problem(warning.ExposedPortShared, p.intent.Path,
 						"%s exposes port %s of the same pods, and the pods can't distinguish the two services: only clients with cidrs may call from outside the mesh, and a client of either service may call both. Use allow to limit their calls",
 						other.Path, port)
@@ -277,7 +277,7 @@ func ingressUsers(spec *v1.ServiceSpec) []string {
 // mesh and the pods require mutual TLS. Workloads in the mesh never match such a client, even if their address
 // is in its CIDRs.
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
-	needsMutualTLS := p.spec.TLSMode() == v1.TLSMutual && !c.Spec.Plaintext
+	needsMutualTLS := p.spec.EffectiveTLSMode() == v1.TLSIstioMutual && !c.Spec.Plaintext
 	return needsMutualTLS && p.state.IsOutsideClient(p.state.Get(c.Path))
 }
 
@@ -311,5 +311,5 @@ func IsIngressClient(st *state.State, client *intent.Object) bool {
 	}
 	svc := st.Get(client.Path.Service())
 	canUseIngress := st.IsOutsideClient(client) && len(outsidePorts(st, svc)) > 0
-	return canUseIngress && intent.MergeServiceSpecs(st.IntentsOfService(svc)).TLSMode() == v1.TLSMutual
+	return canUseIngress && intent.MergeServiceSpecs(st.IntentsOfService(svc)).EffectiveTLSMode() == v1.TLSIstioMutual
 }

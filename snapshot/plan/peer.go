@@ -22,9 +22,9 @@ func PeerAccessOf(st *state.State, svc *intent.Object) PeerAccess {
 	account := st.ServerAccount(svc)
 	isRecognizable := account.Name != "" || !spec.HasSidecar() // a NetworkPolicy selects pods by label
 	switch {
-	case spec.Peers == v1.PeersAllow && isRecognizable:
+	case spec.CallsBetweenReplicas == v1.ReplicasAllow && isRecognizable:
 		return PeerAccess{IsAllowed: true}
-	case spec.Peers != v1.PeersAllow && limitsPeers(st, svc):
+	case spec.CallsBetweenReplicas != v1.ReplicasAllow && limitsPeers(st, svc):
 		return PeerAccess{}
 	case account.Name == "":
 		return PeerAccess{Obstacle: "the service account of app " + spec.App + " is unknown"}
@@ -41,7 +41,7 @@ func limitsPeers(st *state.State, svc *intent.Object) bool {
 		if other.Path.Group() != svc.Path.Group() {
 			continue
 		}
-		if other.ServiceSpec().Peers == v1.PeersDeny {
+		if other.ServiceSpec().CallsBetweenReplicas == v1.ReplicasDeny {
 			return true
 		}
 		for client := range st.List(intent.KindClient, other.Path) {

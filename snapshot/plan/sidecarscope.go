@@ -139,7 +139,7 @@ func (s *sidecarHosts) addExternalServices() {
 			if !Concerns(s.state, o, s.cluster) {
 				continue
 			}
-			s.add(s.namespace, o.ExternalServiceSpec().ExternalServiceName)
+			s.add(s.namespace, o.ExternalServiceSpec().Host)
 		}
 	}
 }

@@ -126,7 +126,7 @@ func localMember(p *service, selector subsetSelector) Destination {
 // memberSubset returns the subset of the Kubernetes name that an [Aggregate] uses for a selector's version. Calls that
 // can fail over always use mutual TLS, so that they have the same identity on every cluster.
 func memberSubset(p *service, selector subsetSelector) Subset {
-	if p.TLSMode == v1.TLSMutual {
+	if p.TLSMode == v1.TLSIstioMutual {
 		return podSubset(selector.on(""))
 	}
 	s := podSubset(selector.on(p.cluster.Path.ClusterName()))

@@ -86,7 +86,7 @@ func NeedsL7(st *state.State, svc *intent.Object) bool {
 	spec := svc.ServiceSpec()
 	t := spec.TrafficPolicy
 	hasL7TrafficPolicy := t != nil && (t.LoadBalancing != nil || t.CircuitBreaking != nil)
-	if len(spec.JWT) > 0 || spec.TLSMode() == v1.TLSSimple || hasL7TrafficPolicy {
+	if len(spec.JWT) > 0 || spec.EffectiveTLSMode() == v1.TLSSimple || hasL7TrafficPolicy {
 		return true
 	}
 	if checksRemoteIP(st, svc) {

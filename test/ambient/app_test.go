@@ -126,7 +126,7 @@ func TestPeers(t *testing.T) {
 	}
 
 	check("", 200)
-	check("peers: deny", reset)
+	check("callsBetweenReplicas: deny", reset)
 }
 
 // TestOmittedProtocol calls a database and an external host whose documents specify no protocol. Both use
@@ -146,7 +146,7 @@ func TestOmittedProtocol(t *testing.T) {
 		}()
 	}
 	m.Apply(t, groupDoc("ambient", "db", "till")+document("Service", "db", "port: 5432, targetPort: 5432, clients: [till]")+
-		document("ExternalService", "mail", `app: till, externalServiceName: "mail.${NS}.example", port: 25`))
+		document("ExternalService", "mail", `app: till, host: "mail.${NS}.example", port: 25`))
 	waitForSync(t, m)
 
 	for _, address := range []string{"db.${NS}.mesh.internal:5432", "db.${NS}.svc.cluster.local:5432", "mail.${NS}.example:25"} {
@@ -200,7 +200,7 @@ func TestPreflights(t *testing.T) {
 	a.Service(t, "web", httpPort)
 	ambientPod(t, a, "web")
 	jwt, tokenOf := newLogin(t)
-	fields := `externalSupport: true, externalName: "${NS}.example", ` + jwt
+	fields := `expose: {hosts: ["${NS}.example"]}, ` + jwt
 	browser, url, host := m.Outside(t, ""), "http://"+a.IngressIP, mesh.Expand(t, "Host: ${NS}.example")
 	check := func(preflight int) {
 		t.Helper()

@@ -20,7 +20,7 @@ func TestPlainExternalService(t *testing.T) {
 	foreign := a.Pod(t, mesh.PodConfig{App: "foreign", Namespace: mesh.Namespace(t) + "-foreign", IsAmbient: true})
 	external := func(name, fields string) string {
 		m.AddName(t, mesh.Expand(t, name+".${NS}.example"), outside.IP)
-		return document("ExternalService", name, `externalServiceName: "`+name+`.${NS}.example", port: 80, `+fields)
+		return document("ExternalService", name, `host: "`+name+`.${NS}.example", port: 80, `+fields)
 	}
 	m.Apply(t, document("Group", "prod", appsField("pay", "old")+
 		", placements: [{apps: [pay], dataPlane: ambient, clusters: [a]}, {apps: [old], dataPlane: sidecar, clusters: [a]}]")+

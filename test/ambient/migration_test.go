@@ -78,10 +78,10 @@ func startMigration(t *testing.T) *migration {
 
 	s.setPlane("sidecar")
 	m.Apply(t, document("Service", "db", "port: 80, targetPort: 8080, protocol: TCP, clients: [till]")+
-		serviceDoc("catalog", `externalSupport: true, externalName: catalog.example,
+		serviceDoc("catalog", `expose: {hosts: [catalog.example]},
 		routes: [{name: canary, match: [{path: {prefix: /items/new}}], split: [{weight: 100, version: {labels: {app: canary}}}]}],
 		clients: [{name: reader, allow: [GET /items/*]}, {name: till, deny: [{name: admin, paths: [/admin]}]}]`)+
-		serviceDoc("orders", jwt+`, externalSupport: true, externalName: orders.example,
+		serviceDoc("orders", jwt+`, expose: {hosts: [orders.example]},
 		clients: [{name: till, allow: [{name: ann, users: [{issuer: login, subjects: [ann]}]}]}]`))
 	waitForSync(t, m)
 	s.restartServers(false)

@@ -84,7 +84,7 @@ func TestOtherProject(t *testing.T) {
 	steady := startSteadyCalls(t, probes(calls...))
 	for _, write := range []string{
 		group + serviceDoc("web", "clients: [till]"),
-		document("ExternalService", "api", "app: till, externalServiceName: api.busy.example, port: 443"),
+		document("ExternalService", "api", "app: till, host: api.busy.example, port: 443"),
 		serviceDoc("web", "clients: []"),
 	} {
 		m.Apply(t, strings.ReplaceAll(write, "${NS}", "busy"))

@@ -21,7 +21,7 @@ func TestB6(t *testing.T) {
 			run(t, part, name, func(r row) {
 				s, backends := r.startServer(1, nil), []string{"a", "b"}
 				if s.hub != nil {
-					s.hub.write(write{clustersPath + xdsclients.Name(0), `{"authorities":["127.0.0.1"]}`})
+					s.hub.write(write{clustersPath + xdsclients.Name(0), `{"configSourceHosts":["127.0.0.1"]}`})
 				}
 				for _, name := range backends {
 					backend := grpcecho.StartServer(r, name)

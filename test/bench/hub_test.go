@@ -79,7 +79,7 @@ func (r row) startHub(shops int, flags ...string) *hub {
 	writes := []write{{clustersPath + "center", fmt.Sprintf(`{"network":"center",`+gateway+`}`, 255, 0, 1)}}
 	for i := range shops {
 		name := xdsclients.Name(i)
-		writes = append(writes, write{clustersPath + name, fmt.Sprintf(`{"network":%q,"authorities":[%q],`+gateway+`}`, name, name, i>>16, i>>8&255, i&255)})
+		writes = append(writes, write{clustersPath + name, fmt.Sprintf(`{"network":%q,"configSourceHosts":[%q],`+gateway+`}`, name, name, i>>16, i>>8&255, i&255)})
 	}
 	h.write(append(writes, write{groupsPath + "prod", `{"namespace":"shop"}`}, write{intentsPath, "{}"})...)
 	return h

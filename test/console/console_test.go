@@ -225,7 +225,7 @@ func registerFleet(t testing.TB, node *meshwright.Node, n int) {
 		for i := first; i < first+1000 && i <= n; i++ {
 			region := regions[i%len(regions)]
 			documents = append(documents, fmt.Sprintf(`{"apiVersion":"meshwright.io/v1","kind":"Cluster","metadata":{"name":"shop-%04d","labels":{"tier":"shop"}},`+
-				`"spec":{"region":"%s","zone":"%s-%d","authorities":["shop-%04d.edge.example"]}}`, i, region, region, 1+i%3, i))
+				`"spec":{"region":"%s","zone":"%s-%d","configSourceHosts":["shop-%04d.edge.example"]}}`, i, region, region, 1+i%3, i))
 		}
 		status, answer, err := node.Send(http.MethodPost, "/v2/apply", "["+strings.Join(documents, ",")+"]")
 		if err != nil || status != http.StatusOK {

@@ -31,7 +31,7 @@ func retailDocuments() string {
 	var out strings.Builder
 	write := func(kind, metadata, spec string) { out.WriteString(document(kind, metadata, spec)) }
 	for i, name := range []string{"dc-frankfurt", "dc-virginia"} {
-		write("Cluster", "name: "+name+", labels: {tier: dc}", fmt.Sprintf("network: %s, region: %s, authorities: [%[1]s.edge.example], "+
+		write("Cluster", "name: "+name+", labels: {tier: dc}", fmt.Sprintf("network: %s, region: %s, configSourceHosts: [%[1]s.edge.example], "+
 			"gateways: [{name: eastwestgateway, role: eastwest, addresses: [203.0.113.%[3]d]}]", name, []string{"eu-west", "us-east"}[i], i+1))
 	}
 	for group, services := range retailGroups {

@@ -50,8 +50,8 @@ func storeProtectedShop(t *testing.T, node *meshwright.Node) {
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {delivery: bundle}}`)
 	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{apps: [web], clusters: [shop]}]}}`)
 	pair := fleettest.KeyPair()
-	node.Put(t, shopGroup+"/external-services/pay", fmt.Sprintf(`{metadata: {name: pay}, spec: {app: web, labels: {app: web}, externalServiceName: pay.example, port: 80, protocol: HTTP,
-		tls: {mode: MUTUAL, clientCertificate: %[1]s, caCertificate: %[1]s, clientPrivateKey: %[2]s}}}`, pair.ServiceCertificate, pair.ServicePrivateKey))
+	node.Put(t, shopGroup+"/external-services/pay", fmt.Sprintf(`{metadata: {name: pay}, spec: {app: web, labels: {app: web}, host: pay.example, port: 80, protocol: HTTP,
+		tls: {mode: MUTUAL, clientCertificate: %[1]s, caCertificate: %[1]s, clientPrivateKey: %[2]s}}}`, pair.ServerCertificate, pair.ServerPrivateKey))
 	for _, manifest := range []string{
 		`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: web, namespace: shop}, spec: {selector: {matchLabels: {app: web}}, mtls: {mode: STRICT}}}`,
 		`{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: web, namespace: shop}, spec: {rules: [{from: [{source: {namespaces: [shop]}}]}]}}`,

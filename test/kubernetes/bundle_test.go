@@ -29,7 +29,7 @@ func TestKubectl(t *testing.T) {
 	c.Kubectl(t, "", "create", "namespace", "istio-system")
 	runDocumented(t, node, c)
 	fromCluster := istiod.Start(t, istiod.Config{Kubeconfig: c.Kubeconfig, Env: []string{"PILOT_ENABLE_GATEWAY_API=false"}})
-	node.Put(t, intent.Path(istiodCluster).URL(), "{metadata: {name: a}, spec: {authorities: [127.0.0.2]}}")
+	node.Put(t, intent.Path(istiodCluster).URL(), "{metadata: {name: a}, spec: {configSourceHosts: [127.0.0.2]}}")
 	overXDS := istiod.Start(t, istiod.Config{ConfigSource: node.XDSAddr(2)})
 	installed := &checker{cluster: c, selector: "applyset.kubernetes.io/part-of"}
 	for _, golden := range goldenCases(t) {

@@ -53,7 +53,7 @@ func (c *goldenCase) addDocument(fields map[string]any) {
 		c.clusters = append(c.clusters, string(p))
 	}
 	if p == istiodCluster { // it outlives the case, and would keep the values that the next case omits
-		spec := map[string]any{"network": "", "trustDomain": intent.IstioTrustDomain, "authorities": []string{"127.0.0.2"}}
+		spec := map[string]any{"network": "", "trustDomain": intent.IstioTrustDomain, "configSourceHosts": []string{"127.0.0.2"}}
 		stated, _ := fields["spec"].(map[string]any)
 		maps.Copy(spec, stated)
 		fields["spec"] = spec

@@ -141,7 +141,7 @@ func TestImport(t *testing.T) {
 		c.Kubectl(t, bookinfo(t, one.Port())+"---"+meshObjects(one.Port()), "apply", "-f", "-")
 	}
 	applyOriginals()
-	node.Put(t, intent.Path(istiodCluster).URL(), "{metadata: {name: a}, spec: {authorities: [127.0.0.2], istio: {version: '1.30'}}}")
+	node.Put(t, intent.Path(istiodCluster).URL(), "{metadata: {name: a}, spec: {configSourceHosts: [127.0.0.2], istio: {version: '1.30'}}}")
 	cluster := strings.Replace(strings.TrimPrefix(istiodCluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
 	i := istiod.Start(t, istiod.Config{
 		ConfigSource: node.XDSAddr(2), Kubeconfig: c.Kubeconfig, DebounceAfter: 100 * time.Millisecond,

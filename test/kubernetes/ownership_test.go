@@ -28,7 +28,7 @@ const twoShops = `
   clients: [{name: till, allow: [GET /items/*]}]}}
 ---
 {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: plain, project: shop, group: prod}, spec: {
-  port: 8080, targetPort: 8080, serviceMesh: none, clients: [api]}}`
+  port: 8080, targetPort: 8080, mesh: none, clients: [api]}}`
 
 const (
 	installShop = "meshwright bundle install shop --once"
@@ -130,7 +130,7 @@ func TestReleaseKeepsContent(t *testing.T) {
 
 			// The project must stay in the bundle, because the installer ignores the leftovers of unknown projects.
 			node.Run(t, `{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: bank, project: shop, group: prod},
-				spec: {app: till, externalServiceName: bank.example, port: 443}}`, "apply", "-f", "-")
+				spec: {app: till, host: bank.example, port: 443}}`, "apply", "-f", "-")
 			shell.Exec(t, "meshwright delete service shop/prod/api --confirm && meshwright delete service shop/prod/plain --confirm")
 			for range 2 {
 				if output, code := shell.Try(t, installShop); code != wantCode {

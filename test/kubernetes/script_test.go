@@ -63,7 +63,7 @@ func startJoiningCluster(t *testing.T) *joiningCluster {
 	return joining
 }
 
-const connectedStatus = `{"cluster":"edge/depot","connected":true,"authorities":["old"]}`
+const connectedStatus = `{"cluster":"edge/depot","connected":true,"configSourceHosts":["old"]}`
 
 // completeRollouts marks the Deployments and DaemonSets in istio-system as available, because no controller runs here.
 // It ignores errors, so call it repeatedly.

@@ -124,7 +124,7 @@ func (m *Mesh) AddCluster(t testing.TB, config ClusterConfig) *Cluster {
 }
 
 // StartCluster starts the cluster edge/NAME, which must already be registered with the hub. The cluster record
-// must have the network NAME, NAME.edge.example in authorities, and an east-west gateway with an IPv4 address.
+// must have the network NAME, NAME.edge.example in configSourceHosts, and an east-west gateway with an IPv4 address.
 func (m *Mesh) StartCluster(t testing.TB, name string) *Cluster {
 	t.Helper()
 	record := m.readRecord(t, name)
@@ -189,7 +189,7 @@ func (c *Cluster) Record() string {
 	return fmt.Sprintf(`apiVersion: meshwright.io/v1
 kind: Cluster
 metadata: { name: %s }
-spec: { network: %[1]s, region: %q, zone: %q, trustDomain: %s, authorities: [%[1]s.edge.example], allowUnauthenticated: true, gateways: [
+spec: { network: %[1]s, region: %q, zone: %q, trustDomain: %s, configSourceHosts: [%[1]s.edge.example], allowUnauthenticated: true, gateways: [
   { name: istio-eastwestgateway, role: eastwest, addresses: [%[5]s] },
   { name: istio-ingressgateway, role: ingress, addresses: [%s], tcpPorts: [{ port: 7432, targetPort: 17432 }] },
   { name: istio-egressgateway, role: egress }], %s }

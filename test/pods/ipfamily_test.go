@@ -129,7 +129,7 @@ func (f *fleet) callWithoutUplink(t *testing.T) {
 
 	for _, protocol := range []string{"HTTP", "TCP, resolution: STATIC, endpoints: [198.51.100.80]"} {
 		s.shell.Save(t, "payments.yaml", `{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: payments, group: sample},
-			spec: {app: frontend, externalServiceName: payments.example, port: 8000, protocol: `+protocol+`}}`)
+			spec: {app: frontend, host: payments.example, port: 8000, protocol: `+protocol+`}}`)
 		s.shell.Exec(t, "meshwright apply -f payments.yaml")
 		s.await(t, "(for i in {1..10}; do "+asFrontend+url+" || exit; done)", "(paid){10}")
 		s.shell.Exec(t, "meshwright delete -f payments.yaml")

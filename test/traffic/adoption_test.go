@@ -357,7 +357,7 @@ func (a *adoption) addRemoteClient() {
 		// Each apply removes the client. That would need a confirmation if it were the last intent on b.
 		a.mesh.Apply(a.t, `{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: tills}, spec: {namespace: tills, placements: [{apps: [till], clusters: [b]}]}}
 ---
-{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: pay, group: tills}, spec: {app: till, externalServiceName: pay.example, port: 443, protocol: TLS}}`)
+{apiVersion: meshwright.io/v1, kind: ExternalService, metadata: {name: pay, group: tills}, spec: {app: till, host: pay.example, port: 443, protocol: TLS}}`)
 	}
 	a.mesh.Hub.Put(a.t, a.expand("/v2/projects/default/groups/ROW/services/store/clients/till"), "{group: tills}")
 	expectCases(a.t, a.parseCalls(http.StatusOK, "till GET http://store.ROW.mesh.internal:8080"))

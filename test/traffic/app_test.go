@@ -73,7 +73,7 @@ spec: {port: 5432, targetPort: 5432, clients: [frontend]}
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: proxy, project: "${NS}", group: prod}
-spec: {app: frontend, externalServiceName: "proxy.${NS}.example", port: 3128}
+spec: {app: frontend, host: "proxy.${NS}.example", port: 3128}
 `)
 	for _, address := range []string{"orders-db.${NS}.mesh.internal:5432", "proxy.${NS}.example:3128"} {
 		wait.Until(t, "a session with "+address, func() error { return greetAndAsk(t, frontend, address) })

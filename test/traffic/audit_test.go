@@ -22,7 +22,7 @@ func TestAudit(t *testing.T) {
 	web, batch := a.Pod(t, mesh.PodConfig{App: "web"}), a.Pod(t, mesh.PodConfig{App: "batch"})
 	plain := a.Pod(t, mesh.PodConfig{App: "plain", NoSidecar: true})
 	service := func(authorization string) string {
-		return serviceDoc("stock", "stock", "port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], openPorts: [9091], authorization: "+authorization)
+		return serviceDoc("stock", "stock", "ports: [{port: 8080, protocol: HTTP, targetPort: 8080}, {port: 9090, targetPort: 9090, protocol: TCP}], openPorts: [9091], authorization: "+authorization)
 	}
 	const host = " http://stock.${NS}.svc.cluster.local"
 	identity := func(app string) string { return mesh.Expand(t, "spiffe://cluster.local/ns/${NS}/sa/"+app) }

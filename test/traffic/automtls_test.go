@@ -27,9 +27,9 @@ func TestEndpointWithoutSidecar(t *testing.T) {
 		insists bool
 	}{
 		{"", false},
-		{"management: {tlsType: MUTUAL}", true},
+		{"tlsMode: ISTIO_MUTUAL", true},
 		{"trafficPolicy: {idleTimeout: 5m, loadBalancing: {type: ROUND_ROBIN}}", false},
-		{"trafficPolicy: {idleTimeout: 5m}, management: {tlsType: MUTUAL}", true},
+		{"trafficPolicy: {idleTimeout: 5m}, tlsMode: ISTIO_MUTUAL", true},
 	} {
 		s.declare("clients: [frontend], " + step.fields)
 		for _, host := range []string{"svc.cluster.local", "mesh.internal"} {

@@ -27,7 +27,7 @@ func TestRolloutsWithBackgroundErrors(t *testing.T) {
 		case "tokens":
 			text += fmt.Sprintf(", jwt: [{issuer: login, jwks: '%s'}]", hostileValues["$JWKS"][0])
 		case "ingress":
-			text = "externalSupport: true, externalName: shop.example.com, routes: [{name: all, timeout: " + timeout + "}]"
+			text = "expose: {hosts: [shop.example.com]}, routes: [{name: all, timeout: " + timeout + "}]"
 		}
 		return text
 	}

@@ -10,7 +10,6 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
 )
@@ -29,7 +28,7 @@ func TestBoutique(t *testing.T) {
 			c, s := m.Cluster(t, cluster), services[app]
 			port, config := cmp.Or(s.TargetPort, s.Port), mesh.PodConfig{App: app, Ports: []int{}}
 			if s.Port != 0 {
-				c.Service(t, s.ServiceName, servicePort(strings.ToLower(string(s.Protocol)), s.Port, port))
+				c.Service(t, s.ServiceName, servicePort(strings.ToLower(s.Protocol), s.Port, port))
 			}
 			pod := c.Pod(t, config)
 			if s.Protocol == "GRPC" {
@@ -78,17 +77,23 @@ func TestBoutique(t *testing.T) {
 	t.Logf("%d pods made %d calls to %d services, for %d declared pairs", len(pods), len(cases), len(services), len(declared))
 }
 
+// A boutiqueService has the fields of a Service with one port.
+type boutiqueService struct {
+	App, ServiceName, Protocol string
+	Port, TargetPort           int
+}
+
 // readBoutique returns the clusters of each app, the services by app, and the allowed paths by service and client. It
 // does not use package document, so that a mistake in that package can't change the expected results.
-func readBoutique(t *testing.T, documents string) (placements map[string][]string, services map[string]v1.ServiceSpec, declared map[[2]string][]string) {
+func readBoutique(t *testing.T, documents string) (placements map[string][]string, services map[string]boutiqueService, declared map[[2]string][]string) {
 	t.Helper()
-	placements, services, declared = map[string][]string{}, map[string]v1.ServiceSpec{}, map[[2]string][]string{}
+	placements, services, declared = map[string][]string{}, map[string]boutiqueService{}, map[[2]string][]string{}
 	for document := range strings.SplitSeq(documents, "\n---\n") {
 		var d struct {
 			Kind     string
 			Metadata struct{ Name string }
 			Spec     struct {
-				v1.ServiceSpec
+				boutiqueService
 				Placements []struct{ Apps, Clusters []string }
 				Clients    []any
 			}
@@ -107,7 +112,7 @@ func readBoutique(t *testing.T, documents string) (placements map[string][]strin
 
 		name := d.Metadata.Name
 		d.Spec.App, d.Spec.ServiceName = name, name
-		services[name] = d.Spec.ServiceSpec
+		services[name] = d.Spec.boutiqueService
 		for _, client := range d.Spec.Clients {
 			switch client := client.(type) {
 			case string:

@@ -177,10 +177,10 @@ func (c *channelCluster) declare(t *testing.T, client string) {
 	documents := `{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: prod, project: "${NS}"}, spec: {
   apps: {catalog: {labels: {app: catalog}}, vault: {labels: {app: vault}}, plain: {labels: {app: plain}}, intern: {labels: {app: intern}}},
   placements: [{apps: [catalog, vault, plain, till, intern], clusters: [shop-1]}]}}`
-	for name, fields := range map[string]string{"catalog": "clients: [till, %s]", "vault": "clients: [%s]", "plain": "serviceMesh: none, clients: [%s]"} {
+	for name, fields := range map[string]string{"catalog": "clients: [till, %s]", "vault": "clients: [%s]", "plain": "mesh: none, clients: [%s]"} {
 		documents += fmt.Sprintf(`
 ---
-{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s, project: "${NS}", group: prod}, spec: {port: 8080, targetPort: 8080, protocol: HTTP, peers: deny, `+fields+`}}`, name, client)
+{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s, project: "${NS}", group: prod}, spec: {port: 8080, targetPort: 8080, protocol: HTTP, callsBetweenReplicas: deny, `+fields+`}}`, name, client)
 	}
 	c.mesh.Apply(t, documents)
 }

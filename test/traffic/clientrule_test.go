@@ -24,8 +24,7 @@ func TestClientRules(t *testing.T) {
 	orders, batch := b.Pod(t, mesh.PodConfig{App: "orders"}), a.Pod(t, mesh.PodConfig{App: "batch"})
 
 	m.Apply(t, groupDoc("", "catalog a", "orders b", "batch a")+
-		serviceDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 9000, targetPort: 19000, protocol: TCP},
-  {port: 9001, targetPort: 19001, protocol: TCP}, {port: 9002, targetPort: 9002, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]`)+
+		serviceDoc("catalog", "catalog", `ports: [{port: 80, protocol: HTTP, targetPort: 8080}, {port: 9000, targetPort: 19000, protocol: TCP}, {port: 9001, targetPort: 19001, protocol: TCP}, {port: 9002, targetPort: 9002, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]`)+
 		clientDoc("catalog", "orders")+
 		allowDoc("catalog", "orders", "write", `paths: ["/orders/*", "/carts/{*}/lines"], methods: [POST]`)+
 		allowDoc("catalog", "orders", "connect", `methods: ["*"], ports: [9000, 9002]`)+
@@ -113,7 +112,7 @@ func TestEndUsers(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.Apply(t, groupDoc("", "catalog a", "frontend b")+
-		serviceDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], jwt: [
+		serviceDoc("catalog", "catalog", fmt.Sprintf(`ports: [{port: 8080, protocol: HTTP, targetPort: 8080}, {port: 9090, targetPort: 9090, protocol: TCP}], jwt: [
   {issuer: "https://login.example/", jwks: '{"keys": [%[1]s]}', audiences: [shop]}, {issuer: partner, jwks: '{"keys": [%[1]s]}', forwardOriginalToken: true}]`, publicKey))+
 		clientDoc("catalog", "frontend")+
 		allowDoc("catalog", "frontend", "items", `paths: [/items], methods: [GET]`)+

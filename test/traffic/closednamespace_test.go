@@ -36,7 +36,7 @@ func TestClosedNamespace(t *testing.T) {
 			open, audit = "clients", "clients"
 		}
 		return groupDoc("undeclared: "+undeclared, "catalog=catalog a", "news a", "web a", "legacy b", "till b", "tpyo b") +
-			serviceDoc("news", "news", port+", openPorts: [9090], externalSupport: true, externalName: news.example, authorization: "+open) +
+			serviceDoc("news", "news", port+", openPorts: [9090], expose: {hosts: [news.example]}, authorization: "+open) +
 			clientDoc("news", "till") + clientDoc("news", "web") +
 			serviceDoc("legacy", "legacy", port+", authorization: "+audit) + clientDoc("legacy", "web")
 	}

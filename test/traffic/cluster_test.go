@@ -30,7 +30,7 @@ func TestClusterRecord(t *testing.T) {
 	a.Service(t, "stock", ports...)
 	odd.Service(t, "orders", ports...)
 	stock, orders := a.Pod(t, mesh.PodConfig{App: "stock"}), odd.Pod(t, mesh.PodConfig{App: "orders"})
-	const bothPorts = "port: 8080, protocol: HTTP, ports: [{port: 9090, protocol: TCP}], "
+	const bothPorts = "ports: [{port: 8080, protocol: HTTP}, {port: 9090, protocol: TCP}], "
 	m.Apply(t, groupDoc("", "stock a", "orders odd")+
 		serviceDoc("stock", "stock", bothPorts)+clientDoc("stock", "orders")+serviceDoc("orders", "orders", bothPorts)+clientDoc("orders", "stock"))
 	const getOrders, getStock = "GET http://orders.${NS}.mesh.internal:8080", "GET http://stock.${NS}.mesh.internal:8080"
@@ -126,7 +126,7 @@ func TestClusterRecord(t *testing.T) {
 				return nil
 			})
 		}
-		m.Apply(t, serviceDoc("orders", "orders", bothPorts+"externalSupport: true, externalName: orders.example.com"))
+		m.Apply(t, serviceDoc("orders", "orders", bothPorts+"expose: {hosts: [orders.example.com]}"))
 		awaitRecords(odd.IngressIP)
 		outside.Expect(t, http.StatusOK, "GET", "http://"+odd.IngressIP, "Host: orders.example.com")
 		m.Apply(t, serviceDoc("orders", "orders", bothPorts))

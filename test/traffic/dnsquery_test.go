@@ -29,7 +29,7 @@ func TestLocalGlobalNames(t *testing.T) {
 	const port = "port: 80, targetPort: 8080, protocol: HTTP, "
 	m.Apply(t, groupDoc("", "catalog a", "stock a", "frontend a", "ingress a")+
 		serviceDoc("catalog", "catalog", port+"clients: [{name: ingress, namespaces: [istio-system], serviceAccount: istio-ingressgateway}]")+
-		serviceDoc("stock", "stock", port+`ports: [{port: 5432, targetPort: 9090, protocol: TCP}],
+		serviceDoc("stock", "stock", `ports: [{port: 80, targetPort: 8080, protocol: HTTP}, {port: 5432, targetPort: 9090, protocol: TCP}],
   trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: x-user, minimumRingSize: 64}}, circuitBreaking: {consecutive5xxErrors: 3}}`)+
 		routeDoc("stock", "canary", splitByVersion(0))+clientDoc("catalog", "frontend")+clientDoc("stock", "frontend"))
 	a.Apply(t, strings.NewReplacer("ROW}", "istio-system}", "ROW", "${NS}").Replace(ownIngress(`host: "catalog.${NS}.mesh.internal"`)))

@@ -48,7 +48,7 @@ func TestCallerDrains(t *testing.T) {
 	m := mesh.Shared(t)
 	a, b, c := m.Cluster(t, "a"), m.Cluster(t, "b"), m.Cluster(t, "c")
 	document := func(i int, added string) string {
-		return catalogService(cases[i].name, 8000+i, fmt.Sprintf("ports: [{port: %d, targetPort: %[1]d, protocol: TCP}], %s %s", 9000+i, cases[i].fields, added))
+		return catalogService(cases[i].name, 8000+i, cases[i].fields+" "+added, 9000+i)
 	}
 	documents, ports := catalogGroup("a, c", "a, b"), []int{}
 	for i, s := range cases {
@@ -110,7 +110,7 @@ func TestIngressDrain(t *testing.T) {
 	s := &ingressApp{mesh: m, cluster: a, ca: accesstest.NewCA(t)}
 	certificate := s.certificateFields(t, "*.${NS}.example")
 	exposed := func(name string, port int) string {
-		return catalogService(name, port, fmt.Sprintf(`externalSupport: true, externalName: "%s.${NS}.example", external: {externalCerts: {%s}}`, name, certificate))
+		return catalogService(name, port, fmt.Sprintf(`expose: {hosts: ["%s.${NS}.example"], tls: {%s}}`, name, certificate))
 	}
 	addServiceOf(t, a, "chat", "catalog", servicePort("http", 8080, 8080))
 	s.applyWithSecrets(t, catalogGroup("a", "a")+exposed("chat", 8080))

@@ -26,13 +26,17 @@ spec:
 }
 
 // catalogService returns a Service of the app catalog, whose client is web. Its first port uses HTTP.
-func catalogService(name string, port int, fields string) string {
+func catalogService(name string, port int, fields string, tcpPorts ...int) string {
+	ports := fmt.Sprintf("{port: %d, targetPort: %[1]d, protocol: HTTP}", port)
+	for _, port := range tcpPorts {
+		ports += fmt.Sprintf(", {port: %d, targetPort: %[1]d, protocol: TCP}", port)
+	}
 	return fmt.Sprintf(`---
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: %s, project: "${NS}", group: prod}
-spec: {app: catalog, port: %d, targetPort: %[2]d, protocol: HTTP, clients: [web], %s}
-`, name, port, fields)
+spec: {app: catalog, ports: [%s], clients: [web], %s}
+`, name, ports, fields)
 }
 
 // countAnswers calls url in rounds of concurrent calls, and counts the responses by status and server.

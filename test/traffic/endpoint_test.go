@@ -64,8 +64,8 @@ func TestReadyPods(t *testing.T) {
 	near, far := a.Pod(t, mesh.PodConfig{App: "web"}), b.Pod(t, mesh.PodConfig{App: "web"})
 	one, two := a.Pod(t, mesh.PodConfig{App: "cart"}), a.Pod(t, mesh.PodConfig{App: "cart"})
 	const (
-		unstatedPorts = "port: 80, protocol: HTTP, ports: [{port: 90, protocol: TCP}]"
-		statedPorts   = "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}]"
+		unstatedPorts = "ports: [{port: 80, protocol: HTTP}, {port: 90, protocol: TCP}]"
+		statedPorts   = "ports: [{port: 80, protocol: HTTP, targetPort: 8080}, {port: 90, targetPort: 9090, protocol: TCP}]"
 	)
 	m.Apply(t, groupDoc("", "cart a", "web a b")+serviceDoc("cart", "cart", unstatedPorts)+clientDoc("cart", "web"))
 	host := mesh.Expand(t, "cart.${NS}.mesh.internal")
@@ -169,7 +169,7 @@ func TestBlueGreen(t *testing.T) {
 
 	for _, placement := range []string{"catalog a", "catalog a c"} {
 		m.Apply(t, groupDoc("", placement, "web a b")+clientDoc("catalog", "web")+
-			serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}], scope: fleet"))
+			serviceDoc("catalog", "catalog", "ports: [{port: 80, protocol: HTTP, targetPort: 8080}, {port: 90, targetPort: 9090, protocol: TCP}], scope: fleet"))
 		path := "/" + active.Name
 		awaitActive(path)
 		if got := preview.Received(path); len(got) > 0 {

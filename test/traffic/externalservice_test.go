@@ -132,34 +132,34 @@ func TestExternal(t *testing.T) {
 	)
 	trust := "caCertificate: " + bank.file(t, "ca.crt")
 	m.Apply(t, externalServiceDocs(
-		"maps-pay: "+ofPay+"externalServiceName: maps.bank.example, port: 443, protocol: TLS",
-		"maps-web: "+ofWeb+"externalServiceName: maps.bank.example, port: 443, protocol: TLS",
-		"db1: "+ofPay+"externalServiceName: db1.example.com, port: 5432, protocol: TCP",
-		"db2: "+ofPay+"externalServiceName: db2.example.com, port: 5432, protocol: TCP",
+		"maps-pay: "+ofPay+"host: maps.bank.example, port: 443, protocol: TLS",
+		"maps-web: "+ofWeb+"host: maps.bank.example, port: 443, protocol: TLS",
+		"db1: "+ofPay+"host: db1.example.com, port: 5432, protocol: TCP",
+		"db2: "+ofPay+"host: db2.example.com, port: 5432, protocol: TCP",
 
-		"static: app: pay, externalServiceName: static.unpublished.example, port: 8080, protocol: HTTP, resolution: STATIC, endpoints: ["+bank.IP+"]",
-		"static-tcp: app: pay, externalServiceName: tcp.unpublished.example, port: 5432, protocol: TCP, resolution: STATIC, endpoints: ["+bank.IP+"]",
-		"named: app: pay, externalServiceName: named.unpublished.example, port: 8080, protocol: HTTP, endpoints: [plain.bank.example], tls: {mode: NONE}",
-		"wildcard: app: pay, externalServiceName: '*.wild.example', port: 8080, protocol: HTTP, resolution: NONE",
+		"static: app: pay, host: static.unpublished.example, port: 8080, protocol: HTTP, resolution: STATIC, endpoints: ["+bank.IP+"]",
+		"static-tcp: app: pay, host: tcp.unpublished.example, port: 5432, protocol: TCP, resolution: STATIC, endpoints: ["+bank.IP+"]",
+		"named: app: pay, host: named.unpublished.example, port: 8080, protocol: HTTP, endpoints: [plain.bank.example], tls: {mode: NONE}",
+		"wildcard: app: pay, host: '*.wild.example', port: 8080, protocol: HTTP, resolution: NONE",
 
-		"direct-pay: "+ofPay+"externalServiceName: direct.bank.example"+http80+bank.mutualTLS(t, "pay"),
-		"direct-web: "+ofWeb+"externalServiceName: direct.bank.example"+http80+"tls: {mode: MUTUAL, credentialName: web}",
-		"tcp: "+ofPay+"externalServiceName: tcp.bank.example, port: 443, protocol: TCP, tls: {"+trust+"}",
-		"renamed: "+ofPay+"externalServiceName: renamed.name.example"+http80+"tls: {sni: direct.bank.example, "+trust+"}",
-		"wrong: "+ofPay+"externalServiceName: wrong.name.example"+http80+"tls: {"+trust+"}",
-		"untrusted: app: pay, externalServiceName: untrusted.bank.example"+http80+"tls: {}",
+		"direct-pay: "+ofPay+"host: direct.bank.example"+http80+bank.mutualTLS(t, "pay"),
+		"direct-web: "+ofWeb+"host: direct.bank.example"+http80+"tls: {mode: MUTUAL, credentialName: web}",
+		"tcp: "+ofPay+"host: tcp.bank.example, port: 443, protocol: TCP, tls: {"+trust+"}",
+		"renamed: "+ofPay+"host: renamed.name.example"+http80+"tls: {sni: direct.bank.example, "+trust+"}",
+		"wrong: "+ofPay+"host: wrong.name.example"+http80+"tls: {"+trust+"}",
+		"untrusted: app: pay, host: untrusted.bank.example"+http80+"tls: {}",
 
-		"gateway-pay: "+ofPay+"externalServiceName: gateway.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "pay"),
-		"gateway-web: "+ofWeb+"externalServiceName: gateway.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "web"),
-		"unclaimed: app: job, externalServiceName: unclaimed.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "pay"),
-		"plain: app: job, externalServiceName: plain.bank.example, egressGateway: true, port: 8080, protocol: HTTP",
-		"passed: "+ofWeb+"externalServiceName: passed.bank.example, egressGateway: true, port: 443, protocol: TLS",
-		"bypassed: "+ofWeb+"externalServiceName: bypassed.bank.example, egressGateway: true, port: 443, protocol: HTTP, tls: {"+trust+"}",
-		"account: app: pay, externalServiceName: db.bank.example, egressGateway: true, port: 5432, protocol: TCP",
-		"labeled: "+ofWeb+"externalServiceName: labeled.bank.example, egressGateway: true, port: 5432, protocol: TCP",
+		"gateway-pay: "+ofPay+"host: gateway.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "pay"),
+		"gateway-web: "+ofWeb+"host: gateway.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "web"),
+		"unclaimed: app: job, host: unclaimed.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "pay"),
+		"plain: app: job, host: plain.bank.example, egressGateway: true, port: 8080, protocol: HTTP",
+		"passed: "+ofWeb+"host: passed.bank.example, egressGateway: true, port: 443, protocol: TLS",
+		"bypassed: "+ofWeb+"host: bypassed.bank.example, egressGateway: true, port: 443, protocol: HTTP, tls: {"+trust+"}",
+		"account: app: pay, host: db.bank.example, egressGateway: true, port: 5432, protocol: TCP",
+		"labeled: "+ofWeb+"host: labeled.bank.example, egressGateway: true, port: 5432, protocol: TCP",
 	)+serviceDoc("web", "web", "port: 5432, protocol: TCP")+clientDoc("web", "pay"))
 	m.Apply(t, strings.NewReplacer(prodPath, prodPath+"-next", `"${NS}"`, "${NS}-next").Replace(externalServiceDocs(
-		"gateway: app: pay, externalServiceName: gateway.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "neighbor"))))
+		"gateway: app: pay, host: gateway.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "neighbor"))))
 
 	// Apply only this test's Secrets. An installer would also apply other tests' objects from the bundle.
 	for secret := range strings.SplitSeq(m.Hub.Run(t, "", "bundle", "edge/a", "--kinds", "Secret"), "\n---\n") {
@@ -277,7 +277,7 @@ func TestExternalAddresses(t *testing.T) {
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: %[1]s, project: "${NS}", group: prod}
-spec: {app: pay, externalServiceName: "%[1]s.${NS}.example", port: 5432, resolution: STATIC, endpoints: [%[2]s]}
+spec: {app: pay, host: "%[1]s.${NS}.example", port: 5432, resolution: STATIC, endpoints: [%[2]s]}
 `, name, strings.Join(addresses, ", "))
 	}
 	expectOnly := func(host string, server *mesh.Outside) {

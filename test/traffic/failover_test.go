@@ -30,8 +30,8 @@ func TestFailover(t *testing.T) {
 	a.Gateway(t, "ingress")
 	m.AddName(t, "failover.example.com", a.IngressIP)
 	catalog := func(more string) string {
-		return serviceDoc("catalog", "catalog", `port: 80, protocol: HTTP, ports: [{port: 90, protocol: TCP}],
-  scope: fleet, externalSupport: true, externalName: failover.example.com, `+more)
+		return serviceDoc("catalog", "catalog", `ports: [{port: 80, protocol: HTTP}, {port: 90, protocol: TCP}],
+  scope: fleet, expose: {hosts: [failover.example.com]}, `+more)
 	}
 	m.Apply(t, groupDoc("", "catalog=catalog a b c", "web a")+catalog("")+clientDoc("catalog", "web"))
 
@@ -94,7 +94,7 @@ func TestFailoverSettings(t *testing.T) {
 		{"sticky", "HTTP", "http", "", "trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: x-user}}}"},
 		{"headless", "TCP", "http", "None", "headless: true"},
 		{"direct", "TCP", "http", "", "trafficPolicy: {loadBalancing: {type: PASSTHROUGH}}"},
-		{"plain", "HTTP", "http", "", "authorization: open, management: {tlsType: NONE}"},
+		{"plain", "HTTP", "http", "", "authorization: open, tlsMode: DISABLE"},
 	} {
 		port := 8100 + i
 		for _, c := range []*mesh.Cluster{a, b} {
@@ -214,7 +214,7 @@ func TestDeadGatewayAddress(t *testing.T) {
 	server, web, dead := a.Pod(t, mesh.PodConfig{App: "catalog"}), b.Pod(t, mesh.PodConfig{App: "web"}), m.Outside(t, "")
 	dead.Run(t, "iptables -w -A INPUT -j DROP")
 	m.Apply(t, strings.Replace(a.Record(), a.EastWestIP, a.EastWestIP+", "+dead.IP, 1)+groupDoc("", "catalog a", "web b")+
-		serviceDoc("catalog", "catalog", "port: 80, protocol: HTTP, ports: [{port: 90, protocol: TCP}]")+clientDoc("catalog", "web"))
+		serviceDoc("catalog", "catalog", "ports: [{port: 80, protocol: HTTP}, {port: 90, protocol: TCP}]")+clientDoc("catalog", "web"))
 
 	// The client gives up before the proxy's connect timeout, so a retry can't hide an attempt at the dead address.
 	impatient := web.Client()

@@ -21,10 +21,11 @@ import (
 
 // A fault breaks all calls to a service of its own, which runs on the serving cluster.
 type fault struct {
-	name     string // of the service
-	protocol string // default HTTP
-	fields   string // of the Service document
-	inject   func(*fault) (repair func())
+	name      string // of the service
+	protocol  string // default HTTP
+	fields    string // of the Service document
+	otherPort string // an entry of ports
+	inject    func(*fault) (repair func())
 
 	isRemote   bool   // the caller is in the other cluster
 	outsideURL string // the caller is outside the mesh, and calls this URL
@@ -67,19 +68,19 @@ func TestGreenMeansCallsWork(t *testing.T) {
 		{name: "canary", isIdle: true, inject: routeToAbsentVersions, want: "Unknown Version"},
 		{
 			name: "secret", inject: referToAbsentSecret, want: "Degraded Ingress", outsideURL: "https://secret.example",
-			fields: "externalSupport: true, externalName: secret.example, external: {externalCerts: {credentialName: secret}}",
+			fields: "expose: {hosts: [secret.example], tls: {credentialName: secret}}",
 		},
 		{
 			name: "port", inject: closeIngressPort, want: "Degraded Ingress", outsideURL: "http://port.example:1883",
-			fields: "externalSupport: true, ports: [{name: tcp, port: 1883, targetPort: 9090, protocol: TCP}]",
+			fields: "expose: {}", otherPort: "{name: tcp, port: 1883, targetPort: 9090, protocol: TCP}",
 		},
 		{
 			name: "exposed", inject: deletePod, want: "Degraded FailedCalls", outsideURL: "http://exposed.example", isAppDown: true,
-			fields: "externalSupport: true, externalName: exposed.example",
+			fields: "expose: {hosts: [exposed.example]}",
 		},
 		{
 			name: "dead", inject: firewall(notListening), want: "Degraded FailedCalls", outsideURL: "http://dead.example", isAppDown: true,
-			fields: "externalSupport: true, externalName: dead.example",
+			fields: "expose: {hosts: [dead.example]}",
 		},
 		{name: "database", isRemote: true, protocol: "TCP", inject: firewall(notListening), want: "Degraded FailedCalls"},
 		{name: "denied", inject: install("security", "AuthorizationPolicy", "selector: {matchLabels: {app: denied}}, action: DENY, rules: [{}]"), want: "Degraded FailedCalls"},
@@ -101,8 +102,8 @@ func TestGreenMeansCallsWork(t *testing.T) {
 	}
 	outages := []*fault{
 		{
-			name: "renamed", inject: rollOutRename, limit: "a former `externalName`", outsideURL: "http://renamed.example",
-			fields: "externalSupport: true, externalName: renamed.example",
+			name: "renamed", inject: rollOutRename, limit: "a formerly exposed host", outsideURL: "http://renamed.example",
+			fields: "expose: {hosts: [renamed.example]}",
 		},
 		{name: "hanging", isRemote: true, fields: impatient, inject: serve(hang), want: "Degraded FailedCalls"},
 		{name: "dropping", inject: serve(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }), want: "Degraded FailedCalls"},
@@ -193,7 +194,7 @@ func (f *fault) caller() *mesh.Pod {
 }
 
 func (f *fault) document(fields string) string {
-	return serviceDoc(f.name, f.name, "port: 80, targetPort: 7000, protocol: "+cmp.Or(f.protocol, "HTTP")+", "+fields) +
+	return serviceDoc(f.name, f.name, "ports: [{port: 80, targetPort: 7000, protocol: "+cmp.Or(f.protocol, "HTTP")+"}, "+f.otherPort+"], "+fields) +
 		clientDoc(f.name, f.caller().App)
 }
 
@@ -203,7 +204,7 @@ func (f *fault) url() string {
 
 func (f *fault) createService() {
 	ports := []mesh.Port{servicePort(strings.ToLower(cmp.Or(f.protocol, "HTTP")), 80, 7000)}
-	if strings.Contains(f.fields, "1883") {
+	if f.otherPort != "" {
 		ports = append(ports, servicePort("tcp", 1883, 9090))
 	}
 	f.site.server.Service(f.site.t, f.name, ports...)
@@ -326,7 +327,7 @@ func mistypeAccount(f *fault) (repair func()) {
 	return func() { f.site.mesh.Apply(f.site.t, clientDoc(f.name, "web")) }
 }
 
-// rollOutRename mistypes the service's externalName. The calls to the old name must pause the rollout.
+// rollOutRename mistypes the service's exposed host. The calls to the old name must pause the rollout.
 func rollOutRename(f *fault) (repair func()) {
 	t, m := f.site.t, f.site.mesh
 	strategy := testfile.Temp(t, "{waves: [{clusters: [a]}], soak: 30m}")

@@ -257,7 +257,7 @@ func (s *chartMesh) namesDisabledAutoMTLS() {
 	s.expectFindings(s.a, "Error: The calls from frontend to catalog.NS.svc.cluster.local don't use mutual TLS and are refused, because PeerAuthentication istio-system/default has the mode DISABLE.")
 	s.expectCall(s.frontend, s.local, http.StatusServiceUnavailable)
 
-	s.declare("clients: [frontend, till], management: {tlsType: MUTUAL}")
+	s.declare("clients: [frontend, till], tlsMode: ISTIO_MUTUAL")
 	s.expectFindings(s.a)
 	s.expectCall(s.frontend, s.local, http.StatusOK)
 	s.a.Kubectl(s.T, "delete peerauthentication default --namespace istio-system")
@@ -302,9 +302,9 @@ func (s *chartMesh) admitsOwnGateway() {
 	expect("POST", "/public", http.StatusOK)
 	s.expectFindings(s.a)
 
-	s.declare("clients: [frontend], externalSupport: true, externalName: shop.example")
+	s.declare("clients: [frontend], expose: {hosts: [shop.example]}")
 	expect("GET", "/admin", http.StatusOK)
-	s.expectFindings(s.a, "Warning: VirtualService NS/public routes calls from outside the mesh to catalog.NS.svc.cluster.local, but externalSupport publishes the service regardless of those routes.")
+	s.expectFindings(s.a, "Warning: VirtualService NS/public routes calls from outside the mesh to catalog.NS.svc.cluster.local, but expose publishes the service regardless of those routes.")
 }
 
 // TestSampleGateway adds the Gateway from Istio's multi-network guide beside a generated Gateway.

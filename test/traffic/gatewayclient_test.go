@@ -78,7 +78,7 @@ func TestGatewayAsClient(t *testing.T) {
 		t.Errorf("the gateway's connections have no TCP_USER_TIMEOUT:\n%s", clusters)
 	}
 
-	const exposure = "  externalSupport: true\n  externalName: generated.${NS}.example\n"
+	const exposure = "  expose: {hosts: [\"generated.${NS}.example\"]}\n"
 	m.Apply(t, catalogWithGatewayClient+exposure)
 	maps.Copy(others, callsFrom(t, outside.Host, "http://generated.${NS}.example"))
 	all := maps.Clone(others)

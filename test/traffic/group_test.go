@@ -17,7 +17,7 @@ func TestSidecarScope(t *testing.T) {
 	addServiceOf(t, a, "catalog", "server", servicePort("http", 80, 8080), servicePort("tcp", 5432, 8081))
 	addServiceOf(t, a, "undeclared", "server", servicePort("http", 80, 8082))
 	m.Apply(t, groupDoc("", "server a", "frontend a b")+
-		serviceDoc("catalog", "server", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 8081, protocol: TCP}]")+clientDoc("catalog", "frontend")+
+		serviceDoc("catalog", "server", "ports: [{port: 80, protocol: HTTP, targetPort: 8080}, {port: 5432, targetPort: 8081, protocol: TCP}]")+clientDoc("catalog", "frontend")+
 		serviceDoc("undeclared", "server", "port: 80, targetPort: 8082, protocol: HTTP, authorization: open"))
 
 	expect := func(undeclared int) {
@@ -49,7 +49,7 @@ func TestGroupClients(t *testing.T) {
 	const catalog, orders = "GET http://catalog.${NS}.mesh.internal", "GET http://orders.${NS}.mesh.internal"
 
 	m.Apply(t, groupDoc("clients: [{name: backup, allow: [GET /export]}]", "server a", "backup=backup b")+
-		serviceDoc("catalog", "server", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 8081, protocol: TCP}]"))
+		serviceDoc("catalog", "server", "ports: [{port: 80, protocol: HTTP, targetPort: 8080}, {port: 5432, targetPort: 8081, protocol: TCP}]"))
 	expectCases(t, []callCase{{backup, catalog + "/export", 200}, {backup, catalog + "/items", 403}, {backup, catalog + ":5432/export", mesh.NoAnswer}})
 
 	m.Apply(t, serviceDoc("orders", "server", "port: 80, targetPort: 8082, protocol: HTTP")+

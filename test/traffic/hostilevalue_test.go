@@ -40,7 +40,7 @@ var (
 	}
 	hostileActions = []string{
 		"headers: {request: {set: {? $NAME: $TEXT}}}", "headers: {response: {add: {? $NAME: $TEXT}}}", "headers: {request: {remove: [$NAME]}}",
-		"rewrite: {uri: $PATH}", "redirect: {uri: $PATH}", "timeout: $DURATION, retries: {attempts: $NUMBER, perTryTimeout: $DURATION}",
+		"rewrite: {path: $PATH}", "redirect: {path: $PATH}", "timeout: $DURATION, retries: {attempts: $NUMBER, perTryTimeout: $DURATION}",
 		"fault: {delay: {percent: $NUMBER, duration: $DURATION}}", "cors: {allowOrigins: [{regex: $REGEXP}]}",
 		"cors: {allowOrigins: [{prefix: $TEXT}], allowHeaders: [$NAME], exposeHeaders: [$NAME], maxAge: $DURATION}",
 	}

@@ -80,7 +80,7 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 		m.AddName(t, "api.example.com", databases["ledger.example.com"])
 		web.Expect(t, http.StatusOK, "GET", "http://api.example.com:8080")
 		m.Apply(t, strings.Replace(a.Record(), "istio-egressgateway", "No_Service", 1)+
-			externalServiceDocs("api: app: web, externalServiceName: api.example.com, port: 8080, protocol: HTTP, egressGateway: true"))
+			externalServiceDocs("api: app: web, host: api.example.com, port: 8080, protocol: HTTP, egressGateway: true"))
 		web.Expect(t, http.StatusServiceUnavailable, "GET", "http://api.example.com:8080")
 		if slices.Equal(readProxyConfig(t, web), before) {
 			t.Error("readProxyConfig does not see a changed route")

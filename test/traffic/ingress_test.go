@@ -40,9 +40,16 @@ func newIngressApp(t *testing.T, ports ...int) *ingressApp {
 // corresponding service intent.
 func (s *ingressApp) expose(t *testing.T, service, protocol string, port int, host, fields string) string {
 	t.Helper()
+	return s.exposeWith(t, service, protocol, port, host, "", fields)
+}
+
+// exposeWith is like expose, with more fields in the document's expose.
+func (s *ingressApp) exposeWith(t *testing.T, service, protocol string, port int, host, exposure, fields string) string {
+	t.Helper()
 	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: "${NS}"}, spec: {selector: {app: site}, ports: [{name: %s, port: %d}]}}`,
 		service, strings.ToLower(protocol), port))
-	return serviceDoc(service, "site", fmt.Sprintf(`port: %d, targetPort: %[1]d, protocol: %s, externalSupport: true, externalName: "%s.${NS}.example", %s`, port, protocol, host, fields))
+	return serviceDoc(service, "site", fmt.Sprintf(`port: %d, targetPort: %[1]d, protocol: %s, expose: {hosts: ["%s.${NS}.example"], %s}, %s`,
+		port, protocol, host, exposure, fields))
 }
 
 // applyWithSecrets applies intents, and then the Secrets of the cluster's bundle.
@@ -65,7 +72,7 @@ func installBundle(t *testing.T, m *mesh.Mesh, c *mesh.Cluster, kinds string) {
 	}
 }
 
-// certificateFields returns the externalCerts fields with a new certificate for the space-separated hosts.
+// certificateFields returns the fields of expose.tls with a new certificate for the space-separated hosts.
 func (s *ingressApp) certificateFields(t *testing.T, hosts string) string {
 	t.Helper()
 	certificate, key := s.ca.ServerFiles(strings.Fields(mesh.Expand(t, hosts))...)
@@ -75,7 +82,7 @@ func (s *ingressApp) certificateFields(t *testing.T, hosts string) string {
 			t.Error("the hub has logged a private key")
 		}
 	})
-	return fmt.Sprintf("serviceCertificate: %s, servicePrivateKey: %s", fileAsBase64(t, certificate), secret)
+	return fmt.Sprintf("serverCertificate: %s, serverPrivateKey: %s", fileAsBase64(t, certificate), secret)
 }
 
 func fileAsBase64(t *testing.T, file string) string {
@@ -117,13 +124,13 @@ func expectAtIngress(t *testing.T, client *http.Client, status, port int, url st
 func TestIngressHosts(t *testing.T) {
 	t.Parallel()
 	s := newIngressApp(t, 8001, 8002, 8003, 8004, 8005)
-	certs := "httpsRedirect: true, externalCerts: {" + s.certificateFields(t, "*.${NS}.example *.stores.${NS}.example") + "}"
-	s.applyWithSecrets(t, s.expose(t, "pages", "HTTP", 8001, "www", "external: {"+certs+"}")+
+	certs := "httpsRedirect: true, tls: {" + s.certificateFields(t, "*.${NS}.example *.stores.${NS}.example") + "}"
+	s.applyWithSecrets(t, s.exposeWith(t, "pages", "HTTP", 8001, "www", certs, "")+
 		routeDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], timeout: 9s")+
-		s.expose(t, "search", "HTTP", 8002, "www", "external: {pathPrefix: /search, "+certs+"}")+
-		s.expose(t, "api", "HTTP", 8003, "api", "external: {"+certs+"}")+
-		s.expose(t, "stores", "HTTP", 8004, "*.stores", "external: {"+certs+"}")+
-		s.expose(t, "vienna", "HTTP", 8005, "vienna.stores", "external: {"+certs+"}"))
+		s.exposeWith(t, "search", "HTTP", 8002, "www", "pathPrefix: /search, "+certs, "")+
+		s.exposeWith(t, "api", "HTTP", 8003, "api", certs, "")+
+		s.exposeWith(t, "stores", "HTTP", 8004, "*.stores", certs, "")+
+		s.exposeWith(t, "vienna", "HTTP", 8005, "vienna.stores", certs, ""))
 	client, _ := s.caller(t)
 	for url, port := range map[string]int{
 		"www.${NS}.example/": 8001, "www.${NS}.example/searching": 8001, "www.${NS}.example/search": 8002, "www.${NS}.example/search?q=a": 8002,
@@ -165,8 +172,8 @@ func TestIngressTLS(t *testing.T) {
 	t.Parallel()
 	s := newIngressApp(t, 8001)
 	s.pod.Serve(t, tls.NewListener(s.pod.Listen(t, 8443), &tls.Config{Certificates: []tls.Certificate{s.ca.ServerCertificate(mesh.Expand(t, "*.${NS}.example"))}}))
-	s.applyWithSecrets(t, s.expose(t, "vault", "TLS", 8443, "vault", "")+s.expose(t, "orders", "HTTP", 8001, "orders",
-		fmt.Sprintf("external: {externalCerts: {%s, caCertificate: %s}}", s.certificateFields(t, "orders.${NS}.example"), fileAsBase64(t, s.ca.CAFile))))
+	s.applyWithSecrets(t, s.expose(t, "vault", "TLS", 8443, "vault", "")+s.exposeWith(t, "orders", "HTTP", 8001, "orders",
+		fmt.Sprintf("tls: {%s, caCertificate: %s}", s.certificateFields(t, "orders.${NS}.example"), fileAsBase64(t, s.ca.CAFile)), ""))
 	partner, partnerIP := s.caller(t, s.ca.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "partner"}}))
 	stranger, _ := s.caller(t)
 	expectAtIngress(t, partner, http.StatusOK, 8001, "https://orders.${NS}.example/")
@@ -253,8 +260,8 @@ func TestIngressRoutes(t *testing.T) {
 	s := newIngressApp(t, 8001, 8002)
 	checkIngressRoutes(t, s, "Secret")
 
-	s.applyWithSecrets(t, s.expose(t, "cache", "TCP", 8002, "cache",
-		fmt.Sprintf("external: {externalCerts: {%s, caCertificate: %s}}", s.certificateFields(t, "cache.${NS}.example"), fileAsBase64(t, s.ca.CAFile))))
+	s.applyWithSecrets(t, s.exposeWith(t, "cache", "TCP", 8002, "cache",
+		fmt.Sprintf("tls: {%s, caCertificate: %s}", s.certificateFields(t, "cache.${NS}.example"), fileAsBase64(t, s.ca.CAFile)), ""))
 	partner, _ := s.caller(t, s.ca.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "partner"}}))
 	stranger, _ := s.caller(t)
 	expectAtIngress(t, partner, http.StatusOK, 8002, "https://cache.${NS}.example/")
@@ -281,7 +288,7 @@ func checkIngressRoutes(t *testing.T, s *ingressApp, kinds string) {
 	certificate, key := s.ca.ServerFiles(mesh.Expand(t, "www.${NS}.example"))
 	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Secret, type: kubernetes.io/tls, metadata: {name: "${NS}", namespace: istio-system}, data: {tls.crt: %s, tls.key: %s}}`,
 		fileAsBase64(t, certificate), fileAsBase64(t, key)))
-	s.mesh.Apply(t, s.expose(t, "pages", "HTTP", 8001, "www", `external: {httpsRedirect: true, externalCerts: {credentialName: "${NS}"}}`)+
+	s.mesh.Apply(t, s.exposeWith(t, "pages", "HTTP", 8001, "www", `httpsRedirect: true, tls: {credentialName: "${NS}"}`, "")+
 		routeDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], headers: {request: {set: {x-rule: beta}}}")+
 		outsideClientDoc("pages", "public", "0.0.0.0/0")+denyDoc("pages", "public", "no-admin", "paths: [/admin], methods: ['*']"))
 	installBundle(t, s.mesh, s.cluster, kinds)

@@ -23,7 +23,7 @@ func TestLoadBalancing(t *testing.T) {
 		{"turns", "type: ROUND_ROBIN"},
 		{"least", "type: LEAST_REQUEST"},
 		{"random", "type: RANDOM"},
-		{"warm", "type: ROUND_ROBIN, warmupSeconds: 20"},
+		{"warm", "type: ROUND_ROBIN, warmup: 20s"},
 		{"cookie", "consistentHash: {httpCookie: {name: pod, path: /cart, ttl: 60s}}"},
 		{"query", "consistentHash: {httpQueryParameter: user}"},
 		{"source", "consistentHash: {useSourceIp: true}"},

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestWithoutMesh installs the bundles for a service with serviceMesh: none, which has an HTTP port and a UDP
+// TestWithoutMesh installs the bundles for a service with mesh: none, which has an HTTP port and a UDP
 // port. The service's cluster enforces NetworkPolicies, and its clients are placed by label.
 func TestWithoutMesh(t *testing.T) {
 	t.Parallel()
@@ -23,7 +23,7 @@ func TestWithoutMesh(t *testing.T) {
 	office, outsider := m.Outside(t, ""), m.Outside(t, "")
 	m.Apply(t, strings.ReplaceAll(a.Record()+"---\n"+b.Record(), "metadata: {", "metadata: { labels: {tier: front},")+
 		intentDoc(prodPath, `namespace: "${NS}", placements: [{apps: [legacy], clusters: [a]}, {apps: [frontend], selector: {tier: front}}]`)+
-		serviceDoc("legacy", "legacy", "port: 7070, targetPort: 8080, protocol: HTTP, ports: [{port: 53, targetPort: 5300, protocol: UDP}], serviceMesh: none")+
+		serviceDoc("legacy", "legacy", "ports: [{port: 7070, protocol: HTTP, targetPort: 8080}, {port: 53, targetPort: 5300, protocol: UDP}], mesh: none")+
 		intentDoc(servicePath("legacy")+"/clients/frontend", fmt.Sprintf("app: frontend, labels: {app: frontend}, cidrs: [%s/32, %s/32]", b.WANIP, office.IP)))
 	// The write's warning tells the user to forward this port from the address of the ingress gateway.
 	a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: forward, namespace: "${NS}"},

@@ -31,7 +31,7 @@ func TestOpenPorts(t *testing.T) {
 	expect(mesh.NoAnswer, "8080")
 
 	// Now only the authorization policies protect the other ports.
-	m.Apply(t, serviceDoc("stock", "stock", "port: 8080, protocol: HTTP, openPorts: [9090], management: {tlsType: NONE}")+clientDoc("stock", "web"))
+	m.Apply(t, serviceDoc("stock", "stock", "port: 8080, protocol: HTTP, openPorts: [9090], tlsMode: DISABLE")+clientDoc("stock", "web"))
 	expect(http.StatusForbidden, "8080")
 	expect(http.StatusOK, "9090")
 	expect(http.StatusForbidden, "9091")

@@ -34,7 +34,7 @@ func TestPager(t *testing.T) {
 	}
 	const port = "port: 80, targetPort: 7000, "
 	m.Apply(t, groupDoc("", "site dc", "db dc", "stock dc", "till shop-1 shop-2")+
-		serviceDoc("site", "site", port+"protocol: HTTP, externalSupport: true, externalName: site.example")+
+		serviceDoc("site", "site", port+"protocol: HTTP, expose: {hosts: [site.example]}")+
 		serviceDoc("db", "db", port+"protocol: TCP")+clientDoc("db", "till")+
 		serviceDoc("stock", "stock", port+"protocol: HTTP")+clientDoc("stock", "till"))
 	m.AddName(t, "site.example", dc.IngressIP)

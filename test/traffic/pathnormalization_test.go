@@ -16,7 +16,7 @@ func TestEncodedPaths(t *testing.T) {
 	a.Pod(t, mesh.PodConfig{App: "catalog"})
 	frontend, bare := a.Pod(t, mesh.PodConfig{App: "frontend"}), a.Pod(t, mesh.PodConfig{App: "bare", NoSidecar: true})
 	intents := groupDoc("", "catalog a", "frontend a") +
-		serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], management: {tlsType: NONE}") +
+		serviceDoc("catalog", "catalog", "ports: [{port: 8080, protocol: HTTP, targetPort: 8080}, {port: 9090, targetPort: 9090, protocol: TCP}], tlsMode: DISABLE") +
 		intentDoc(servicePath("catalog")+"/clients/pods", "app: frontend, labels: {app: frontend}, cidrs: [10.244.0.0/16]") +
 		allowDoc("catalog", "pods", "items", "paths: ['/items/*'], methods: [GET]") +
 		denyDoc("catalog", "pods", "private", "paths: ['/items/private/*'], methods: [GET]") +
@@ -56,8 +56,8 @@ func TestUnchangedPaths(t *testing.T) {
 		s.expose(t, "guarded", "HTTP", 8001, "guarded", "")+clientDoc("guarded", "frontend")+allowDoc("guarded", "frontend", "api", rule)+
 		s.expose(t, "audited", "HTTP", 8002, "audited", "authorization: audit")+clientDoc("audited", "frontend")+allowDoc("audited", "frontend", "api", rule)+
 		s.expose(t, "broker", "HTTP", 8003, "broker", "")+clientDoc("broker", "frontend")+
-		s.expose(t, "prefix", "HTTP", 8004, "prefix", "external: {pathPrefix: /api}")+clientDoc("prefix", "frontend")+
-		serviceDoc("unlisted", "unlisted", "port: 8005, targetPort: 8005, protocol: HTTP, management: {tlsType: NONE}")+
+		s.exposeWith(t, "prefix", "HTTP", 8004, "prefix", "pathPrefix: /api", "")+clientDoc("prefix", "frontend")+
+		serviceDoc("unlisted", "unlisted", "port: 8005, targetPort: 8005, protocol: HTTP, tlsMode: DISABLE")+
 		intentDoc(servicePath("unlisted")+"/clients/pods", "app: frontend, labels: {app: frontend}, cidrs: [10.244.0.0/16]")+
 		allowDoc("unlisted", "pods", "api", rule+", ports: [8005]"))
 	frontend := s.cluster.Pod(t, mesh.PodConfig{App: "frontend"})

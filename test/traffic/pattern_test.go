@@ -65,7 +65,7 @@ func (c *chain) inboundListener(t *testing.T) string {
 func (c *chain) awaitPush(t *testing.T, port int) {
 	t.Helper()
 	c.Apply(t, intentDoc(fmt.Sprint(prodPath, "/external-services/marker-", port),
-		fmt.Sprintf("app: catalog, externalServiceName: marker-%d.example, port: %[1]d, protocol: TCP", port)))
+		fmt.Sprintf("app: catalog, host: marker-%d.example, port: %[1]d, protocol: TCP", port)))
 	mesh.Await(t, "the catalog's proxy to get a change", func() error {
 		if !strings.Contains(c.catalog.Admin(t, "listeners"), fmt.Sprint(":", port, "\n")) {
 			return errors.New("it has no listener for the new port")
@@ -80,7 +80,7 @@ func TestPattern(t *testing.T) {
 	t.Parallel()
 	// The printer is a client of the catalog, so the till's namespace keeps its route when the shop is excluded.
 	c := startChain(t, "{apps: [printer], clusters: [shop-99999]},", clientDoc("catalog", "printer")+
-		serviceDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster, peers: deny")+clientDoc("printer", "till"))
+		serviceDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster, callsBetweenReplicas: deny")+clientDoc("printer", "till"))
 	c.shop.Service(t, "printer")
 	printer := c.shop.Pod(t, mesh.PodConfig{App: "printer"})
 	const getCatalog, getPrinter = "GET " + chainCatalogURL, "GET http://printer.${NS}.mesh.internal:8080/"

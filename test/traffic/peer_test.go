@@ -34,9 +34,9 @@ func TestPeers(t *testing.T) {
 
 	m.Apply(t, groupDoc("", "etcd=etcd a", "frontend a", "job=etcd a")+service("")+clientDoc("etcd", "frontend"))
 	expect(mesh.NoAnswer)
-	m.Apply(t, service("peers: allow"))
+	m.Apply(t, service("callsBetweenReplicas: allow"))
 	expect(200)
-	m.Apply(t, groupDoc("", "etcd=etcd a", "frontend a")+service("peers: deny"))
+	m.Apply(t, groupDoc("", "etcd=etcd a", "frontend a")+service("callsBetweenReplicas: deny"))
 	expect(mesh.NoAnswer)
 	m.Apply(t, service(""))
 	expect(200)

@@ -155,15 +155,15 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 	if app == "orders" && isWide {
 		policy += f.one("", "", ", locality: {mode: none}", ", locality: {mode: weighted, weights: {edge/a: 30, edge/b: 70}}")
 	}
-	tcp := "ports: [{name: tcp, port: 9090, targetPort: 9090, protocol: TCP}]"
+	ports := "ports: [{port: 8080, protocol: HTTP, targetPort: 8080}, {name: tcp, port: 9090, targetPort: 9090, protocol: TCP}]"
 	if f.hasNames[app] = isWide && f.dice.IntN(4) == 0; f.hasNames[app] {
-		tcp = "perClusterNames: true"
+		ports = "port: 8080, protocol: HTTP, targetPort: 8080, perClusterNames: true"
 	}
 	f.set(t, in+"/routes/some", "") // the rule may refer to a client or a cluster
 	f.set(t, in+"/routes/all", "")
-	f.set(t, in, fmt.Sprintf("app: %s, labels: {app: %[1]s}, serviceName: %[1]s, port: 8080, protocol: HTTP, targetPort: 8080, "+
+	f.set(t, in, fmt.Sprintf("app: %s, labels: {app: %[1]s}, serviceName: %[1]s, "+
 		"%s, scope: %q, authorization: %s, trafficPolicy: {%s}%s",
-		app, tcp, scope, f.one("clients", "clients", "clients", "open", "audit"), policy, f.sometimes(6, ", management: {tlsType: NONE}")))
+		app, ports, scope, f.one("clients", "clients", "clients", "open", "audit"), policy, f.sometimes(6, ", tlsMode: DISABLE")))
 	var clients []string
 	for _, client := range []struct{ app, namespace string }{{"web", "plan"}, {"report", "office"}} {
 		path := in + "/clients/" + client.app
@@ -192,6 +192,6 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 	if len(clients) > 0 {
 		match += f.sometimes(2, ", clients: ["+f.one(clients...)+"]")
 	}
-	f.set(t, in+"/routes/some", f.sometimes(2, "match: [{"+match+"}], "+f.one("redirect: {uri: /new}", version, onA, onB)))
+	f.set(t, in+"/routes/some", f.sometimes(2, "match: [{"+match+"}], "+f.one("redirect: {path: /new}", version, onA, onB)))
 	f.set(t, in+"/routes/all", f.sometimes(4, f.one(version, onA, halves)))
 }

@@ -65,7 +65,7 @@ func TestRoutingRules(t *testing.T) {
 	intents := groupDoc("", "catalog a", "wide a b", "checkout a", "frontend b") +
 		serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP") +
 		serviceDoc("audit", "catalog", "port: 80, targetPort: 8081, protocol: HTTP") +
-		serviceDoc("stock", "catalog", "port: 5432, targetPort: 8082, protocol: TCP, ports: [{port: 443, targetPort: 8443, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]") +
+		serviceDoc("stock", "catalog", "ports: [{port: 5432, protocol: TCP, targetPort: 8082}, {port: 443, targetPort: 8443, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]") +
 		intentDoc(servicePath("wide"), "app: wide, labels: {app: catalog}, serviceName: wide, port: 80, targetPort: 8083, protocol: HTTP")
 	for _, service := range []string{"catalog", "audit", "stock", "wide"} {
 		intents += clientDoc(service, "checkout") + clientDoc(service, "frontend")
@@ -80,15 +80,15 @@ func TestRoutingRules(t *testing.T) {
 	rule("catalog", "priority-low", splitByVersion(0))
 	rule("catalog", "canary", splitByVersion(10))
 	rule("catalog", "timeout", "timeout: 500ms")
-	rule("catalog", "retry", `retries: {attempts: 2, "on": "409"}`)
-	rule("catalog", "per-try", `retries: {attempts: 1, perTryTimeout: 300ms, "on": 5xx}`)
+	rule("catalog", "retry", `retries: {attempts: 2, retryOn: "409"}`)
+	rule("catalog", "per-try", `retries: {attempts: 1, perTryTimeout: 300ms, retryOn: 5xx}`)
 	rule("catalog", "abort", "fault: {abort: {percent: 100, status: 418}}")
 	rule("catalog", "delay", "fault: {delay: {percent: 100, duration: 300ms}}")
 	rule("catalog", "shadow", splitByVersion(0)+", mirror: {version: {labels: {version: v2}}}")
 	rule("catalog", "audit", "mirror: {service: audit}")
 	rule("catalog", "sample", "mirror: {service: audit, percent: 50}")
-	rule("catalog", "old", "rewrite: {uri: /new, authority: inner.example}")
-	rule("catalog", "moved", "redirect: {uri: /here, authority: other.example, scheme: https, status: 308}")
+	rule("catalog", "old", "rewrite: {path: /new, authority: inner.example}")
+	rule("catalog", "moved", "redirect: {path: /here, authority: other.example, scheme: https, status: 308}")
 	rule("catalog", "headers", "headers: {request: {set: {x-set: new}, add: {x-add: new}, remove: [x-remove]}, response: {set: {x-reply: new}, remove: [content-type]}}")
 	rule("catalog", "cors", `cors: {allowOrigins: [{exact: "https://shop.example"}], allowMethods: [PUT], allowHeaders: [x-cart], exposeHeaders: [x-total], maxAge: 60s, allowCredentials: true}`)
 	rule("wide", "to-a", "split: [{weight: 100, cluster: edge/a, version: {labels: {version: v2}}}]")

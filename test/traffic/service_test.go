@@ -136,7 +136,7 @@ func greetAndAsk(t *testing.T, from *mesh.Pod, address string) error {
 	return err
 }
 
-// TestTLSModes checks management.tlsType, and services whose pods have no sidecar.
+// TestTLSModes checks tlsMode, and services whose pods have no sidecar.
 func TestTLSModes(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -153,9 +153,9 @@ func TestTLSModes(t *testing.T) {
 	intents := groupDoc("", "server a", "legacy a", "frontend a b")
 	for _, s := range [][3]string{
 		{"mutual", "server", "port: 80, targetPort: 8080, protocol: HTTP"},
-		{"none", "server", "port: 80, targetPort: 9090, protocol: HTTP, management: {tlsType: NONE}"},
-		{"simple", "server", "port: 443, targetPort: 8443, protocol: TLS, management: {tlsType: SIMPLE}"},
-		{"legacy", "legacy", `port: 80, targetPort: 8080, protocol: HTTP, management: {sidecarProxy: "no"}`},
+		{"none", "server", "port: 80, targetPort: 9090, protocol: HTTP, tlsMode: DISABLE"},
+		{"simple", "server", "port: 443, targetPort: 8443, protocol: TLS, tlsMode: SIMPLE"},
+		{"legacy", "legacy", `port: 80, targetPort: 8080, protocol: HTTP, mesh: no-proxy`},
 	} {
 		intents += serviceDoc(s[0], s[1], s[2]+", authorization: open") + clientDoc(s[0], "frontend")
 	}
@@ -226,11 +226,11 @@ func TestSimpleTLS(t *testing.T) {
 		}
 		s.pod.Serve(t, tls.NewListener(s.pod.Listen(t, 8440+i), &tls.Config{Certificates: []tls.Certificate{pair}}))
 		addServiceOf(t, a, s.name, s.pod.App, servicePort(strings.ToLower(s.protocol), 8000+i, 8440+i))
-		intents += serviceDoc(s.name, s.pod.App, fmt.Sprintf("port: %d, targetPort: %d, protocol: %s, authorization: open, management: {tlsType: SIMPLE, sidecarProxy: %q}",
-			8000+i, 8440+i, s.protocol, map[*mesh.Pod]string{bare: "no", proxied: "yes"}[s.pod])) + clientDoc(s.name, "web")
+		intents += serviceDoc(s.name, s.pod.App, fmt.Sprintf("port: %d, targetPort: %d, protocol: %s, authorization: open, tlsMode: SIMPLE, mesh: %s",
+			8000+i, 8440+i, s.protocol, map[*mesh.Pod]string{bare: "no-proxy", proxied: "full"}[s.pod])) + clientDoc(s.name, "web")
 		cases = append(cases, callCase{web, fmt.Sprintf("GET http://%s${DOMAIN}:%d", s.name, 8000+i), s.want})
 	}
-	const warning = "with management.tlsType SIMPLE, calls to HTTP ports from within the cluster fail"
+	const warning = "with tlsMode SIMPLE, calls to HTTP ports from within the cluster fail"
 	if out := m.Apply(t, intents); strings.Count(out, warning) != 1 || !strings.Contains(out, "shielded on a: "+warning) {
 		t.Errorf("the write must warn of the service shielded alone:\n%s", out)
 	}

@@ -26,7 +26,7 @@ var policySettings = []struct {
 	{policy: "loadBalancing: {type: LEAST_REQUEST}"},
 	{policy: "loadBalancing: {type: RANDOM}"},
 	{policy: "loadBalancing: {type: PASSTHROUGH}"},
-	{policy: "loadBalancing: {type: ROUND_ROBIN, warmupSeconds: 1}"},
+	{policy: "loadBalancing: {type: ROUND_ROBIN, warmup: 1s}"},
 	{policy: "loadBalancing: {consistentHash: {httpHeader: x-user}}"},
 	{policy: "loadBalancing: {consistentHash: {httpHeader: x-user, minimumRingSize: 2048}}"},
 	{policy: "loadBalancing: {consistentHash: {httpQueryParameter: user}}"},
@@ -122,8 +122,8 @@ func TestSideEffects(t *testing.T) {
 		name := fmt.Sprintf("catalog-%02d", i)
 		domain := mesh.Expand(t, name+".${NS}")
 		addServiceOf(t, a, name, "catalog", ports...)
-		fields := "ports: [{port: 9090, targetPort: 9090, protocol: TCP}], trafficPolicy: {" + setting.policy + "}"
-		try(domain+".mesh.internal", catalogService(name, 8080, fields), func(t *testing.T, _ string) {
+		fields := "trafficPolicy: {" + setting.policy + "}"
+		try(domain+".mesh.internal", catalogService(name, 8080, fields, 9090), func(t *testing.T, _ string) {
 			localCount := len(pods)
 			if setting.pinsLocalCaller {
 				localCount = 1
@@ -174,7 +174,7 @@ func checkMeshWideRule(t *testing.T, m *mesh.Mesh, near, far *mesh.Pod, podCount
 	}{
 		{"", 1},
 		{"routes: [{name: patient, timeout: 30s}]", 1},
-		{"externalSupport: true, externalName: catalog.example", 1},
+		{"expose: {hosts: [catalog.example]}", 1},
 		{"authorization: open", podCount},
 		{"trafficPolicy: {circuitBreaking: {maxConnections: 100}}", podCount},
 	} {

@@ -27,8 +27,8 @@ func TestSlowLink(t *testing.T) {
 		{"alone", "b", ""},
 		{"pinned", "b, c", "split: [{weight: 100, cluster: b}]"},
 	} {
-		m.Apply(t, catalogGroup(c.clusters, "a")+catalogService("catalog", 8080, fmt.Sprintf(`ports: [{port: 9090, targetPort: 9090, protocol: TCP}],
-  trafficPolicy: {circuitBreaking: {maxRequestsPerConnection: 1}}, routes: [{name: all, headers: {request: {set: {x-route: %s}}}, %s}]`, c.name, c.split)))
+		m.Apply(t, catalogGroup(c.clusters, "a")+catalogService("catalog", 8080, fmt.Sprintf(`
+  trafficPolicy: {circuitBreaking: {maxRequestsPerConnection: 1}}, routes: [{name: all, headers: {request: {set: {x-route: %s}}}, %s}]`, c.name, c.split), 9090))
 		host := mesh.Expand(t, "http://catalog.${NS}.mesh.internal")
 		awaitRouteHeader(t, web, host+":8080", c.name)
 		awaitServers(t, callsFrom(t, web.Host, host+":9090"), server)

@@ -34,7 +34,7 @@ func TestSteadyCalls(t *testing.T) {
 	batch := b.Pod(t, mesh.PodConfig{App: "batch"})
 	placeOn := func(cluster string) string { return groupDoc("", "catalog "+cluster, "frontend a b", "batch b") }
 	catalog := func(fields string) string {
-		return serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 9090, protocol: TCP}], "+fields)
+		return serviceDoc("catalog", "catalog", "ports: [{port: 80, protocol: HTTP, targetPort: 8080}, {port: 5432, targetPort: 9090, protocol: TCP}], "+fields)
 	}
 	m.Apply(t, placeOn("a")+catalog("")+clientDoc("catalog", "frontend")+clientDoc("catalog", "batch"))
 

@@ -19,8 +19,8 @@ func TestUnknownTargetPort(t *testing.T) {
 	a.Pod(t, mesh.PodConfig{App: "orders"})
 	web := a.Pod(t, mesh.PodConfig{App: "web"})
 	first, second := mesh.Expand(t, "http://orders.${NS}.svc.cluster.local/"), mesh.Expand(t, "http://orders.${NS}.svc.cluster.local:8080/")
-	orders := func(fields string) string {
-		return serviceDoc("orders", "orders", `port: 80, protocol: HTTP, externalSupport: true, externalName: "${NS}.example.com", `+fields)
+	orders := func(ports string) string {
+		return serviceDoc("orders", "orders", `expose: {hosts: ["${NS}.example.com"]}, ports: `+ports)
 	}
 	expectWarning := func(output, want string) {
 		t.Helper()
@@ -29,25 +29,25 @@ func TestUnknownTargetPort(t *testing.T) {
 		}
 	}
 
-	m.Apply(t, groupDoc("", "orders a", "web a")+orders("")+clientDoc("orders", "web")+
+	m.Apply(t, groupDoc("", "orders a", "web a")+orders("[{port: 80, protocol: HTTP}]")+clientDoc("orders", "web")+
 		denyDoc("orders", "web", "no-delete", "paths: ['*'], methods: [DELETE], ports: [80]"))
 	web.Expect(t, http.StatusForbidden, "DELETE", first)
 	web.Expect(t, http.StatusOK, "GET", first)
 	m.Outside(t, "").Expect(t, http.StatusOK, "GET", "http://"+a.IngressIP+"/", mesh.Expand(t, "Host: ${NS}.example.com"))
 
 	// The client rule for PUT shows when the proxy has received the write.
-	expectWarning(m.Apply(t, orders("ports: [{port: 8080, protocol: HTTP}]")+
+	expectWarning(m.Apply(t, orders("[{port: 80, protocol: HTTP}, {port: 8080, protocol: HTTP}]")+
 		denyDoc("orders", "web", "no-put", "paths: ['*'], methods: [PUT], ports: [80]")), "this deny rule also applies to ports 8080")
 	web.Expect(t, http.StatusForbidden, "PUT", first)
 	web.Expect(t, http.StatusForbidden, "PUT", second)
 
-	m.Apply(t, orders("targetPort: 8080, ports: [{port: 8080, protocol: HTTP, targetPort: 9090}]"))
+	m.Apply(t, orders("[{port: 80, protocol: HTTP, targetPort: 8080}, {port: 8080, protocol: HTTP, targetPort: 9090}]"))
 	web.Expect(t, http.StatusOK, "PUT", second)
 	web.Expect(t, http.StatusForbidden, "PUT", first)
 
-	expectWarning(m.Apply(t, orders("")+allowDoc("orders", "web", "read", "paths: ['*'], methods: [GET], ports: [80]")), "calls to ports 80 are refused if")
+	expectWarning(m.Apply(t, orders("[{port: 80, protocol: HTTP}]")+allowDoc("orders", "web", "read", "paths: ['*'], methods: [GET], ports: [80]")), "calls to ports 80 are refused if")
 	web.Expect(t, http.StatusForbidden, "GET", first)
 	web.Expect(t, http.StatusForbidden, "GET", second)
-	m.Apply(t, orders("targetPort: 8080"))
+	m.Apply(t, orders("[{port: 80, protocol: HTTP, targetPort: 8080}]"))
 	web.Expect(t, http.StatusOK, "GET", first)
 }

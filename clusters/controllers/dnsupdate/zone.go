@@ -224,7 +224,7 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 // conflictMessage returns the message, including the fix, for a name that has records created by someone else.
 func (z *zone) conflictMessage(name string, n *publishedName) string {
 	if name == z.settings.Name && isAlias(n.records) {
-		return "the zone apex can't be a CNAME for a host name: assign IP addresses to the gateways, or choose another externalName"
+		return "the zone apex can't be a CNAME for a host name: assign IP addresses to the gateways, or choose another host"
 	}
 	return fmt.Sprintf("the name has records that Meshwright did not create and will not modify: delete them, or transfer ownership by adding the record %s TXT %q",
 		markPrefix+name, z.server.mark)

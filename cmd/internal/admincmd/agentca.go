@@ -111,7 +111,7 @@ func updateAgentCA(
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(map[string]any{"apiVersion": v1.APIVersion, "kind": "AgentAuthority", "spec": spec})
+	text, err := json.Marshal(map[string]any{"apiVersion": v1.APIVersion, "kind": "AgentCA", "spec": spec})
 	if err != nil {
 		return err
 	}

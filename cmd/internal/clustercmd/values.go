@@ -76,7 +76,7 @@ func newValues(conn *cli.Connection) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&gateway, "gateway", "", "Print the values for the gateway with this `name` in the cluster record.")
 	cmd.Flags().StringVar(&source.address, "config-source", "", "The `HOST:PORT` at which istiod reaches the agent or the hub. "+
-		"Defaults to the first host in the cluster record's authorities, with port 15010, or 15012 for TLS.")
+		"Defaults to the first host in the cluster record's configSourceHosts, with port 15010, or 15012 for TLS.")
 	cmd.Flags().StringVar(&source.caFile, "config-source-ca", "",
 		"PEM `file` with the CA that issued the agent's or the hub's certificate. If set, istiod uses TLS.")
 	return cli.TakeCluster(conn, cmd)
@@ -105,10 +105,10 @@ func istiodValues(name string, record *v1.ClusterSpec, flags configSource) (char
 		port = "15012"
 	}
 	if source.Address == "" {
-		if len(record.Authorities) == 0 {
-			return nil, fmt.Errorf("the cluster record has no authorities; add the host name that istiod connects to, or specify an agent with --config-source")
+		if len(record.ConfigSourceHosts) == 0 {
+			return nil, fmt.Errorf("the cluster record has no configSourceHosts; add the host name that istiod connects to, or specify an agent with --config-source")
 		}
-		source.Address = net.JoinHostPort(record.Authorities[0], port)
+		source.Address = net.JoinHostPort(record.ConfigSourceHosts[0], port)
 	}
 	if err := cli.CheckBrackets("--config-source", source.Address); err != nil {
 		return nil, err

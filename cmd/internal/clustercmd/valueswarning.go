@@ -37,10 +37,10 @@ func istiodWarnings(record *v1.ClusterSpec, source configSource, hasAgent bool) 
 				"if the agent has another address, set failedCallsAddress in the cluster record")
 	}
 	switch {
-	case source.address == "" || slices.Contains(record.Authorities, host):
+	case source.address == "" || slices.Contains(record.ConfigSourceHosts, host):
 		return append(warnings, directIstiodWarnings(record, source, hasAgent)...)
 	case !hasAgent && !isClusterLocal(host):
-		return append(warnings, fmt.Sprintf("if %s is the hub, it will refuse istiod, because the name is not among the cluster record's authorities; add the name there",
+		return append(warnings, fmt.Sprintf("if %s is the hub, it will refuse istiod, because the name is not among the cluster record's configSourceHosts; add the name there",
 			host))
 	}
 	return warnings

@@ -32,7 +32,7 @@ func TestIstiodWarnings(t *testing.T) {
 		"an agent with 1.25":      {edit: version("1.25.3"), source: configSource{address: agent}},
 		"plaintext":               {want: []string{plaintext}},
 		"an authority by flag":    {source: configSource{address: "Shop.example:15010"}, want: []string{plaintext}},
-		"another name of the hub": {source: configSource{address: "hub.example:15010"}, want: []string{"if hub.example is the hub, it will refuse istiod, because the name is not among the cluster record's authorities"}},
+		"another name of the hub": {source: configSource{address: "hub.example:15010"}, want: []string{"if hub.example is the hub, it will refuse istiod, because the name is not among the cluster record's configSourceHosts"}},
 		"an agent elsewhere":      {source: configSource{address: "192.0.2.1:15010"}, hasAgent: true},
 		"an agent on loopback":    {edit: forAgent, source: configSource{address: "127.0.0.1:15010"}},
 		"an agent yet to join":    {edit: forAgent, source: configSource{address: agent}},
@@ -45,7 +45,7 @@ func TestIstiodWarnings(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			record := &v1.ClusterSpec{Authorities: []string{"shop.example"}, AllowUnauthenticated: true}
+			record := &v1.ClusterSpec{ConfigSourceHosts: []string{"shop.example"}, AllowUnauthenticated: true}
 			if test.edit != nil {
 				test.edit(record)
 			}

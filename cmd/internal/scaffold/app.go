@@ -178,24 +178,24 @@ func (g *group) siblingsOf(a *app) []*app {
 	return slices.DeleteFunc(g.appsWithAccount(a.account), func(other *app) bool { return other == a || other.statefulPods == 0 })
 }
 
-// addPeers sets "peers: allow" to keep replication working for StatefulSets without a dedicated service
+// addPeers sets "callsBetweenReplicas: allow" to keep replication working for StatefulSets without a dedicated service
 // account. The audit log may not show calls between replicas, because some replicas call each other only after
 // a failover. For a restricted app, it denies the peers that no rule has allowed.
 func (g *group) addPeers() {
 	for _, a := range g.apps {
-		if a.isRestricted() || a.peers == v1.PeersDeny {
-			a.peers = cmp.Or(a.peers, v1.PeersDeny)
+		if a.isRestricted() || a.peers == v1.ReplicasDeny {
+			a.peers = cmp.Or(a.peers, v1.ReplicasDeny)
 			continue
 		}
 		if g.hasOwnAccount(a) || a.statefulPods == 0 || len(a.services) == 0 {
 			continue
 		}
 		if a.statefulPods > 1 || len(g.siblingsOf(a)) > 0 {
-			a.peers = v1.PeersAllow
-			a.services[0].todos.add("\"peers: allow\" allows calls from every pod with service account %s. Check that no unrelated app uses that account.",
+			a.peers = v1.ReplicasAllow
+			a.services[0].todos.add("\"callsBetweenReplicas: allow\" allows calls from every pod with service account %s. Check that no unrelated app uses that account.",
 				a.account)
 		} else {
-			a.services[0].todos.add("If replicas with service account %s connect to these pods, set peers: allow.", a.account)
+			a.services[0].todos.add("If replicas with service account %s connect to these pods, set callsBetweenReplicas: allow.", a.account)
 		}
 	}
 }

@@ -84,7 +84,7 @@ func (g *group) addClient(c call) {
 			s.findings.add("The caller with service account %s/%s is not in the manifests. To allow it, it must be a client, with its app and group.",
 				c.namespace, c.account)
 		case c.account == server.account && g.hasOwnAccount(server): // A client entry would replace the default for peers.
-			s.findings.add("The app called itself from another cluster. To allow that, add the app as a client and set peers: allow.")
+			s.findings.add("The app called itself from another cluster. To allow that, add the app as a client and set callsBetweenReplicas: allow.")
 		case len(callers) > 1:
 			shared := client{app: callers[slices.IndexFunc(callers, func(a *app) bool { return a != server })], isAccount: true}
 			s.audited = append(s.audited, shared)

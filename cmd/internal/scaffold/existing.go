@@ -116,8 +116,8 @@ func (e *existing) adoptApps(g *group) {
 
 		documents := e.documentsOfApp(a)
 		a.hasDocument = len(documents) > 0
-		if slices.ContainsFunc(documents, func(doc *v1.Service) bool { return doc.Spec.Peers == v1.PeersDeny }) {
-			a.peers = v1.PeersDeny
+		if slices.ContainsFunc(documents, func(doc *v1.Service) bool { return doc.Spec.CallsBetweenReplicas == v1.ReplicasDeny }) {
+			a.peers = v1.ReplicasDeny
 		}
 		isEnforced := slices.ContainsFunc(documents, func(doc *v1.Service) bool { return doc.Spec.RestrictsCallers() })
 		for _, s := range a.services {
@@ -248,7 +248,7 @@ func warnOfRefusedCallers(spec *v1.ServiceDocumentSpec, s *service) {
 		}
 	}
 	for _, c := range uniqueClients(s.declared) {
-		isAdmittedGateway := c.app == nil && spec.ExternalSupport
+		isAdmittedGateway := c.app == nil && spec.IsExposed()
 		if !isAdmittedGateway && !c.isIn(spec.Clients) {
 			s.findings.add("The manifests route calls from %s to the service, but it is not a client.", c.name())
 		}

@@ -49,7 +49,7 @@ func TestUpdatedDocumentsStayValid(t *testing.T) {
 		{"the author's fields", "port: 80, protocol: http, authorization: clients, clients: [a, {name: b, allow: []}, {name: c, deny: [{ports: [80]}]}]", "{port: 80}, {port: 81}"},
 		{"HTTP rules, and a new port with a protocol", withRules, "{port: 80}, {name: grpc, port: 81}"},
 		{"HTTP rules, and a new port without a protocol", withRules, "{port: 80}, {port: 81}"},
-		{"HTTP rules, and a promoted port with a protocol", withRules + ", ports: [{name: api, port: 81, protocol: GRPC}]", "{port: 81}"},
+		{"HTTP rules, and a promoted port with a protocol", "ports: [{port: 80, protocol: HTTP}, {name: api, port: 81, protocol: GRPC}], clients: [{name: till, allow: [GET /*]}]", "{port: 81}"},
 		{"HTTP rules, and a promoted port without a protocol", withRules, "{port: 81, targetPort: 80}"},
 		{"a route loses its HTTP port", "port: 80, protocol: http, routes: [{name: patient, timeout: 30s}]", "{name: tcp, port: 80}"},
 		{"tokens lose their HTTP port", withRules + ", jwt: [{issuer: i, jwksUri: 'https://i.example/keys'}]", "{name: tcp, port: 81}"},
@@ -76,7 +76,7 @@ func TestAuditedClientWhoseNameIsTaken(t *testing.T) {
 }
 
 func TestDocumentWithRedactedKey(t *testing.T) {
-	const spec = "port: 80, protocol: HTTP, externalSupport: true, external: {externalCerts: {serviceCertificate: unchecked, servicePrivateKey: 'sha256:0123'}}"
+	const spec = "port: 80, protocol: HTTP, expose: {tls: {serverCertificate: unchecked, serverPrivateKey: 'sha256:0123'}}"
 	if got := describe(generate(t, webManifests("{port: 80}")+webDocuments(spec), Options{})); got != "" {
 		t.Errorf("got %s, want no output", got)
 	}

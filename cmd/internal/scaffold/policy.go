@@ -177,7 +177,7 @@ func (g *group) convertRule(m *manifests, p *policy, text json.RawMessage, a *ap
 
 	for _, id := range r.callers {
 		if r.allowsAllCalls() && id.includes(identity{g.namespace, a.account}) && !a.hasDocument {
-			a.peers = v1.PeersAllow
+			a.peers = v1.ReplicasAllow
 		}
 		for _, s := range a.services {
 			if allow := r.allowList(s); allow == nil || len(allow) > 0 {

@@ -257,7 +257,7 @@ func TestSurroundingsGiveNoAccess(t *testing.T) {
 	}
 	ofAPI, ofPart := admit("app: api", "web"), admit("part: shop", "web")
 	onlyGET := strings.Replace(ofAPI, "{from:", "{to: [{operation: {methods: [GET]}}], from:", 1)
-	enforced := service("admin", 90) + group("shop", "app: api", "web") + fleettest.FormatDocument("Service", "name: api, group: shop", "port: 80, targetPort: 80, protocol: HTTP, peers: deny")
+	enforced := service("admin", 90) + group("shop", "app: api", "web") + fleettest.FormatDocument("Service", "name: api, group: shop", "port: 80, targetPort: 80, protocol: HTTP, callsBetweenReplicas: deny")
 	const ingress = "---\n{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: in}, spec: {ingressClassName: istio, defaultBackend: {service: {name: admin}}}}\n"
 
 	for name, test := range map[string]struct {

@@ -9,17 +9,9 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-// portsOf returns a copy of all ports in spec. Unlike [v1.ServiceSpec.AllPorts], it adds no default names.
+// portsOf returns a copy of all ports in spec, in either form. Unlike [v1.ServiceSpec.AllPorts], it adds no default names.
 func portsOf(spec *v1.ServiceDocumentSpec) []v1.ServicePort {
-	return append([]v1.ServicePort{{Port: spec.Port, Protocol: spec.Protocol, TargetPort: spec.TargetPort}}, spec.Ports...)
-}
-
-// setPorts is the inverse of portsOf. The first port loses its name, because only the additional ports have names.
-func setPorts(spec *v1.ServiceDocumentSpec, ports []v1.ServicePort) {
-	spec.Port = ports[0].Port
-	spec.Protocol = ports[0].Protocol
-	spec.TargetPort = ports[0].TargetPort
-	spec.Ports = ports[1:]
+	return slices.Clone(spec.Service().Ports)
 }
 
 // protocolOf returns the protocol of a port in a document, where it is case-insensitive.
@@ -39,7 +31,7 @@ func updatePorts(doc *v1.Service, all []*v1.Service, s *service) (changes commen
 		return nil
 	}
 
-	if doc.Spec.ExternalSupport { // another port could become reachable from outside
+	if doc.Spec.IsExposed() { // another port could become reachable from outside
 		s.findings.add("%s The service is exposed, so edit its ports yourself.", strings.Join(changes, " "))
 		return nil
 	}
@@ -79,7 +71,7 @@ func addPorts(spec *v1.ServiceDocumentSpec, docs []*v1.Service, s *service) (cha
 			spec.OpenPorts = append(spec.OpenPorts, port.PodPort())
 			changes.add("Pod port %d is now open to every caller, because the API server calls it at port %d.", port.PodPort(), port.Port)
 		default:
-			spec.Ports = append(spec.Ports, port)
+			spec.SetPorts(append(portsOf(spec), port))
 			changes.add("Port %d is new. The service's clients may call it.", port.Port)
 		}
 	}
@@ -115,7 +107,7 @@ func correctPorts(spec *v1.ServiceDocumentSpec, s *service) (changes comments) {
 	if i := slices.IndexFunc(kept, func(p v1.ServicePort) bool { return p.PodPort() == ports[0].PodPort() }); i > 0 {
 		kept[0], kept[i] = kept[i], kept[0]
 	}
-	setPorts(spec, kept)
+	spec.SetPorts(kept)
 	return changes
 }
 

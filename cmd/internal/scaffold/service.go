@@ -107,20 +107,27 @@ func namedPorts(name string, workloads []*workload) (numbers []int) {
 	return numbers
 }
 
+// withUnnamedFirst returns a copy of ports without the first port's name, so that a single port can use the shorthand.
+func withUnnamedFirst(ports []v1.ServicePort) []v1.ServicePort {
+	ports = slices.Clone(ports)
+	ports[0].Name = ""
+	return ports
+}
+
 // spec returns the spec of a new document with the given authorization mode. A service that has only open ports is always open.
 func (s *service) spec(mode string) (spec v1.ServiceDocumentSpec) {
 	spec.Headless = s.isHeadless
 	spec.Authorization = mode
-	spec.Peers = s.app.peers
+	spec.CallsBetweenReplicas = s.app.peers
 
 	ports := slices.DeleteFunc(slices.Clone(s.ports), func(p v1.ServicePort) bool { return slices.Contains(s.open, p.PodPort()) })
 	if len(ports) > 0 {
-		setPorts(&spec, ports)
+		spec.SetPorts(withUnnamedFirst(ports))
 		spec.OpenPorts = slices.Compact(slices.Sorted(slices.Values(s.open)))
 	} else { // a document must list a port, and openPorts can't repeat it
-		setPorts(&spec, s.ports)
+		spec.SetPorts(withUnnamedFirst(s.ports))
 		spec.Authorization = v1.AuthorizeOpen
-		spec.Management = &v1.Management{TLSType: v1.TLSNone}
+		spec.TLSMode = v1.TLSDisable
 	}
 	if s.app.name != s.source.Name {
 		spec.App = s.app.name

@@ -38,7 +38,7 @@ func TestAccess(t *testing.T) {
 		}
 		return process.MustSend(t, client, method, "https://"+n.RESTAddr()+path, body, headers...).Status
 	}
-	cluster := `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"]}}`
+	cluster := `{"metadata":{"name":"a"},"spec":{"configSourceHosts":["127.0.0.1"]}}`
 	got := []int{
 		call("GET", "/healthz", "", ""),
 		call("GET", "/v2/status", "", ""),

@@ -247,7 +247,7 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 			}
 		}
 		for i := range 10 {
-			add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &v1.ClusterSpec{Authorities: []string{fmt.Sprintf("edge-%d.example", i)}})
+			add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &v1.ClusterSpec{ConfigSourceHosts: []string{fmt.Sprintf("edge-%d.example", i)}})
 		}
 		for i := range n / 100 {
 			add(group(i), &intent.GroupSpec{Namespace: fmt.Sprint("ns-", i), Placements: []intent.Placement{
@@ -259,7 +259,7 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 				intent.PutOp(service(i)+"/clients/front/rules/read", &v1.ClientRuleSpec{Action: v1.Allow, Paths: []string{"/api/*"}, Methods: []string{"GET"}}).Object
 			client.Normalize()
 			rule.Normalize()
-			add(service(i), &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": fmt.Sprint("service-", i)}, ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}, client, rule)
+			add(service(i), &v1.ServiceSpec{App: "cart", Labels: map[string]string{"app": fmt.Sprint("service-", i)}, ServiceName: fmt.Sprint("service-", i), Ports: []v1.ServicePort{{Port: 8080, Protocol: "HTTP"}}}, client, rule)
 		}
 		for i := range n {
 			four, six := [4]byte{}, [16]byte{0x20, 1, 0, 2}

@@ -133,7 +133,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	}
 
 	for i, name := range []string{"a", "b", "c"} {
-		put("/v2/clusters/"+name, fmt.Sprintf(`"authorities":["%s.example"],"network":%[1]q,"gateways":[{"name":"east","role":"eastwest","addresses":["192.0.2.%d"]}]`, name, i+1))
+		put("/v2/clusters/"+name, fmt.Sprintf(`"configSourceHosts":["%s.example"],"network":%[1]q,"gateways":[{"name":"east","role":"eastwest","addresses":["192.0.2.%d"]}]`, name, i+1))
 	}
 	put(groupURL, `"namespace":"shop"`)
 	placeOn("a")

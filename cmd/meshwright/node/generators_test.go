@@ -174,14 +174,14 @@ func TestGeneratorGetsNoPrivateKey(t *testing.T) {
 	n, pair := start(t, testConfig(t)), fleettest.KeyPair()
 	putCluster(t, n)
 	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop","placements":[{"apps":["web"],"clusters":["a"]}]}}`)
-	mustCall(t, n, 201, "PUT", groupURL+"/external-services/pay", fmt.Sprintf(`{"metadata":{"name":"pay"},"spec":{"app":"web","labels":{"app":"web"},"externalServiceName":"pay.example",
-		"port":80,"protocol":"HTTP","tls":{"mode":"MUTUAL","clientCertificate":%[1]q,"caCertificate":%[1]q,"clientPrivateKey":%[2]q}}}`, pair.ServiceCertificate, pair.ServicePrivateKey))
+	mustCall(t, n, 201, "PUT", groupURL+"/external-services/pay", fmt.Sprintf(`{"metadata":{"name":"pay"},"spec":{"app":"web","labels":{"app":"web"},"host":"pay.example",
+		"port":80,"protocol":"HTTP","tls":{"mode":"MUTUAL","clientCertificate":%[1]q,"caCertificate":%[1]q,"clientPrivateKey":%[2]q}}}`, pair.ServerCertificate, pair.ServerPrivateKey))
 	questions := make(chan question, 100)
 	startGenerator(t, 0, func(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
 		questions <- q
 		return entries()(ctx, q)
 	}).register(t, n, generatorURL, 1, "")
-	if text := fmt.Sprint(<-questions); !strings.Contains(text, pair.ServiceCertificate) || strings.Contains(text, pair.ServicePrivateKey) {
+	if text := fmt.Sprint(<-questions); !strings.Contains(text, pair.ServerCertificate) || strings.Contains(text, pair.ServerPrivateKey) {
 		t.Errorf("the question lacks the certificate, or has its key: %s", text)
 	}
 }
@@ -317,7 +317,7 @@ func TestGeneratorAfterLeaderChange(t *testing.T) {
 		watchEntries(t, n).waitFor("one", "one", "two")
 	}
 	g.server.Stop()
-	mustCall(t, rest[0], 200, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"],"region":"r"}}`)
+	mustCall(t, rest[0], 200, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"configSourceHosts":["127.0.0.1"],"region":"r"}}`)
 	for _, n := range rest {
 		waitForStatus(t, n, statusURL(clusterURL), "the generator is unreachable")
 	}

@@ -81,7 +81,7 @@ func mustGet(t *testing.T, n *Node, path string, into any) {
 
 func putCluster(t *testing.T, n *Node) {
 	t.Helper()
-	mustCall(t, n, 201, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"]}}`)
+	mustCall(t, n, 201, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"configSourceHosts":["127.0.0.1"]}}`)
 }
 
 // TestRestart checks that a restarted node answers with the same bytes.

@@ -139,7 +139,7 @@ func TestLocalUserCannotBecomeAdmin(t *testing.T) {
 func TestLocalUserNeedsCredential(t *testing.T) {
 	c, as, _ := authenticatedConfig(t)
 	n := start(t, c)
-	mustCall(t, n, 201, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"]}}`, as("root"))
+	mustCall(t, n, 201, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"configSourceHosts":["127.0.0.1"]}}`, as("root"))
 	got := map[string]int{}
 	for _, path := range []string{"/metrics", "/v2/backup", "/v2/status", "/healthz"} {
 		got[path], _ = call(t, n, "GET", path, "")
@@ -150,6 +150,6 @@ func TestLocalUserNeedsCredential(t *testing.T) {
 	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, n.XDSAddr()))
 	istiod.Ask(entryType)
 	wait.True(t, "the stream is not served", func() bool { return metricstest.Sum(t, n.registry, "meshwright_xds_waiting_streams") == 1 })
-	mustCall(t, n, 200, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"],"allowUnauthenticated":true}}`, as("root"))
+	mustCall(t, n, 200, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"configSourceHosts":["127.0.0.1"],"allowUnauthenticated":true}}`, as("root"))
 	istiod.Next()
 }

@@ -237,8 +237,8 @@ func (h *hub) editService(service rule, w write) object {
 	return newDocument("Service", object{"name": service.String(), "project": "shop", "group": "prod"}, object{
 		"app": apps[service.service%len(apps)], "labels": object{"app": service.String()}, "clients": names,
 		"port": 8080, "targetPort": 8080, "protocol": "HTTP",
-		"scope": "fleet", // so that every instance allows every client
-		"peers": "deny",  // so that only declared clients have access
+		"scope":                "fleet", // so that every instance allows every client
+		"callsBetweenReplicas": "deny",  // so that only declared clients have access
 	})
 }
 

@@ -54,7 +54,7 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: frontend, project: shop, group: prod}
-spec: {port: 80, protocol: HTTP, externalSupport: true, externalName: shop.example.com, authorization: open}
+spec: {port: 80, protocol: HTTP, expose: {hosts: [shop.example.com]}, authorization: open}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -100,4 +100,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: bank, project: shop, group: prod}
-spec: {app: payments, externalServiceName: api.bank.example, port: 443, protocol: TLS, egressGateway: true}
+spec: {app: payments, host: api.bank.example, port: 443, protocol: TLS, egressGateway: true}

@@ -108,7 +108,7 @@ func (f *fleet) put(path, spec string) {
 func (f *fleet) createIntents(group string) {
 	f.t.Helper()
 	for i, addresses := range []string{`"192.0.2.10"`, `"192.0.2.20"`, ``} {
-		f.put(fmt.Sprintf("/v2/cluster-providers/edge/clusters/shop-%d", i+1), fmt.Sprintf(`{"region":"eu","zone":"eu-1","network":"shop-%d","authorities":["shop-%d.example"],"gateways":[{"name":"eastwest","role":"eastwest","addresses":[%s]}]}`, i+1, i+1, addresses))
+		f.put(fmt.Sprintf("/v2/cluster-providers/edge/clusters/shop-%d", i+1), fmt.Sprintf(`{"region":"eu","zone":"eu-1","network":"shop-%d","configSourceHosts":["shop-%d.example"],"gateways":[{"name":"eastwest","role":"eastwest","addresses":[%s]}]}`, i+1, i+1, addresses))
 	}
 	f.put(groupURL(group), `{"namespace":"shop","serviceAccounts":{"catalog":"catalog"}}`)
 	f.put(groupURL(group)+"/traffic-group-intents/web", `{}`)

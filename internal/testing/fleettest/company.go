@@ -46,7 +46,7 @@ func (c Company) Documents() string {
 func (c Company) Cluster(i int, labels ...string) string {
 	labels = append([]string{fmt.Sprint("cell: cell-", i%companyCells)}, labels...)
 	spec := []string{
-		fmt.Sprintf("network: c%d, region: r%d, zone: z%[1]d, authorities: [c%[1]d.company.example]", i, i%3),
+		fmt.Sprintf("network: c%d, region: r%d, zone: z%[1]d, configSourceHosts: [c%[1]d.company.example]", i, i%3),
 		fmt.Sprintf("gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.%d]}]", i+1),
 	}
 	if c.HasTrustDomains {

@@ -104,8 +104,7 @@ func ServiceSpec(i int) *v1.ServiceSpec {
 		App:         "server",
 		Labels:      map[string]string{"app": fmt.Sprint("server", i)},
 		ServiceName: fmt.Sprint("svc", i),
-		Port:        8080,
-		Protocol:    "HTTP",
+		Ports:       []v1.ServicePort{{Port: 8080, Protocol: "HTTP"}},
 	}
 }
 

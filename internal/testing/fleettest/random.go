@@ -132,8 +132,7 @@ func (b *FleetBuilder) service(g, i int) {
 		App:         "server",
 		Labels:      map[string]string{"app.kubernetes.io/name": fmt.Sprintf("s%d", i)},
 		ServiceName: fmt.Sprintf("svc%d-%d", g, i),
-		Port:        80,
-		Protocol:    "HTTP",
+		Ports:       []v1.ServicePort{{Port: 80, Protocol: "HTTP"}},
 	}
 	spec = fill(b, p, spec, serviceFields)
 	if !b.put(p, spec, nil) {
@@ -162,7 +161,7 @@ func (b *FleetBuilder) children(p intent.Path, spec *v1.ServiceSpec) {
 		}
 	}
 	for n, name := range b.some("routes", "r1", "r2") {
-		b.route(p+"/routes/"+intent.Path(name), n+len(p.Name())%2, spec.Protocol.IsHTTP())
+		b.route(p+"/routes/"+intent.Path(name), n+len(p.Name())%2, spec.Ports[0].Protocol.IsHTTP())
 	}
 }
 
@@ -180,10 +179,10 @@ func (b *FleetBuilder) route(p intent.Path, n int, http bool) {
 func (b *FleetBuilder) external(g, i int) {
 	p := GroupPath(g) + intent.Path(fmt.Sprint("/external-services/out", i))
 	spec := &v1.ExternalServiceSpec{
-		App:                 b.one("caller", "web", "job"),
-		ExternalServiceName: b.unique() + ".example.net",
-		Port:                443,
-		Protocol:            "TLS",
+		App:      b.one("caller", "web", "job"),
+		Host:     b.unique() + ".example.net",
+		Port:     443,
+		Protocol: "TLS",
 	}
 	b.put(p, fill(b, p, spec, externalServiceFields), nil)
 }

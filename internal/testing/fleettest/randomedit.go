@@ -90,7 +90,7 @@ spec:
   placements: [{apps: [web], selector: {core: ""}}, {apps: [stock], selector: {ring: "0"}}, {apps: [till], selector: {ring: "1"}}]
 ` + header + `kind: Service
 metadata: {name: web, project: shop, group: prod}
-spec: {port: 5432, protocol: TCP, externalSupport: true, externalName: web.example.com, clients: [{name: partner, cidrs: [10.0.0.0/8]}]}
+spec: {port: 5432, protocol: TCP, expose: {hosts: [web.example.com]}, clients: [{name: partner, cidrs: [10.0.0.0/8]}]}
 ` + header + `kind: Service
 metadata: {name: stock, project: shop, group: prod}
 spec: {port: 80, protocol: HTTP, clients: [web, {name: till, allow: [GET /*], deny: [GET /admin]}]}
@@ -156,8 +156,12 @@ func (b *FleetBuilder) editOneField(o *intent.Object) *intent.Object {
 		}
 	case *v1.ServiceSpec:
 		if b.bool("exposure") {
-			spec.ExternalSupport = !spec.ExternalSupport
-			spec.ExternalName = cmp.Or(spec.ExternalName, b.unique()+".example.com")
+			unused := cmp.Or(spec.EMCO.UnusedExpose, &v1.Expose{Hosts: b.uniqueHosts()})
+			spec.EMCO.UnusedExpose = spec.Expose
+			spec.Expose = nil
+			if spec.EMCO.UnusedExpose == nil {
+				spec.Expose = unused
+			}
 		} else {
 			spec.Scope = "label:site" // no selector reads this label
 		}

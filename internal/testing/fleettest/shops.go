@@ -55,7 +55,7 @@ func ChainService(app string) intent.Path {
 
 // ChainServiceSpec returns the spec of a [ChainService].
 func ChainServiceSpec(app string) *v1.ServiceSpec {
-	return &v1.ServiceSpec{App: app, Labels: map[string]string{"app": app}, ServiceName: app, Port: 8080, Protocol: "HTTP"}
+	return &v1.ServiceSpec{App: app, Labels: map[string]string{"app": app}, ServiceName: app, Ports: []v1.ServicePort{{Port: 8080, Protocol: "HTTP"}}}
 }
 
 // Ops returns the operations that store the chain: first the clusters, then the intents. The result may exceed
@@ -114,9 +114,9 @@ func (c Chain) ShopOp(t testing.TB, i int) intent.Op {
 func (c Chain) clusterSpec(path intent.Path, i int, domain, gatewayAddress string) *v1.ClusterSpec {
 	regions := []string{"north", "south", "east", "west"}
 	spec := &v1.ClusterSpec{
-		Network:     new(path.Name()),
-		Region:      regions[i%len(regions)],
-		Authorities: []string{path.Name() + ".edge.example"},
+		Network:           new(path.Name()),
+		Region:            regions[i%len(regions)],
+		ConfigSourceHosts: []string{path.Name() + ".edge.example"},
 	}
 	if c.ReportsFailedCalls {
 		spec.ReportFailedCalls = new(true)

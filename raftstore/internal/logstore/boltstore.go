@@ -150,7 +150,7 @@ func Replace(dir string, fill func(*BoltStore) error) error {
 
 // Copy copies all values and entries into an empty store.
 func Copy(to, from Store) error {
-	names := []string{TermKey, "LastVoteTerm", "LastVoteCand", FormatKey, NodeIDKey, StoreIDKey, PromisedStoreIDKey, EncryptedStoreKey}
+	names := []string{TermKey, "LastVoteTerm", "LastVoteCand", NodeIDKey, StoreIDKey, PromisedStoreIDKey, EncryptedStoreKey}
 	for _, name := range names {
 		value, err := from.Get([]byte(name))
 		if err == nil {
@@ -365,7 +365,6 @@ type Cipher interface {
 // These are the names of the values that are stored alongside the log.
 const (
 	TermKey            = "CurrentTerm" // defined by the raft library
-	FormatKey          = "Format"      // the format with which the data directory was created
 	NodeIDKey          = "NodeID"
 	StoreIDKey         = "StoreID"         // the store that the node is a member of
 	PromisedStoreIDKey = "PromisedStoreID" // the store that the node has promised to join

@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-var valueNames = []string{TermKey, "LastVoteTerm", "LastVoteCand", FormatKey, NodeIDKey, StoreIDKey, PromisedStoreIDKey, EncryptedStoreKey}
+var valueNames = []string{TermKey, "LastVoteTerm", "LastVoteCand", NodeIDKey, StoreIDKey, PromisedStoreIDKey, EncryptedStoreKey}
 
 // appendEntries appends the entries from first to last in one transaction.
 func appendEntries(s *BoltStore, term, first, last uint64) error {

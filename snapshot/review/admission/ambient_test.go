@@ -53,17 +53,17 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 		}})
 	}
 	externalService := func(spec v1.ExternalServiceSpec) intent.Op {
-		spec.App, spec.ExternalServiceName, spec.Port, spec.Protocol = "client", "bank.example.com", 80, "HTTP"
+		spec.App, spec.Host, spec.Port, spec.Protocol = "client", "bank.example.com", 80, "HTTP"
 		return fleettest.PutOp(t, service.Parent()+"/external-services/bank", &spec)
 	}
 	ambientCluster := func(i int) intent.Op {
 		return fleettest.PutOp(t, fleettest.ClusterPath(i), &v1.ClusterSpec{DataPlane: v1.Ambient}, "index", "1")
 	}
 	local := group(v1.Ambient, v1.Ambient, 0, 1)
-	withTLS := externalService(v1.ExternalServiceSpec{TLS: &v1.ExternalServiceTLS{Mode: v1.TLSSimple}})
+	withTLS := externalService(v1.ExternalServiceSpec{TLS: &v1.ExternalServiceTLS{Mode: v1.OriginateSimple}})
 	addClient, removeClient := fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(service+"/clients/c")
 	known, fleetWide := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
-	known.TargetPort, fleetWide.TargetPort, fleetWide.Scope = 8080, 8080, v1.ScopeFleet
+	known.Ports[0].TargetPort, fleetWide.Ports[0].TargetPort, fleetWide.Scope = 8080, 8080, v1.ScopeFleet
 	withoutTargetPort := fleettest.PutOp(t, service, fleettest.ServiceSpec(0))
 	const guessed = "service p/g0/in0 on cluster c1: calls go directly to the service's pods when it has ambient pods or clients: set each port's targetPort to match the Kubernetes Service"
 

@@ -49,7 +49,7 @@ func (p *project) checkIntent(o *intent.Object, find finder) *intent.Error {
 			}
 		}
 	case *v1.ExternalServiceSpec:
-		v.In("externalServiceName").Check(p.checkCalledHost(spec.ExternalServiceName))
+		v.In("host").Check(p.checkCalledHost(spec.Host))
 		for i, address := range spec.Endpoints {
 			v.In("endpoints").At(i).Check(p.checkAddress(address))
 		}
@@ -98,17 +98,19 @@ func (p *project) checkService(spec *v1.ServiceSpec, v *field.Violations) {
 	if spec.GlobalName != "" {
 		v.In("globalName").Check(p.checkHost(spec.GlobalName))
 	}
-	if spec.ExternalSupport && spec.ExternalName != "" {
-		v.In("externalName").Check(p.checkHost(spec.ExternalName))
+	if spec.IsExposed() {
+		for i, host := range spec.Expose.Hosts {
+			v.In("expose").In("hosts").At(i).Check(p.checkHost(host))
+		}
 	}
 	exposures, _ := spec.Exposures()
 	for _, e := range exposures {
 		if e.IngressPort == v1.IngressServicePort {
-			v.In("externalSupport").Check(p.checkIngressPort(e.Port.Port))
+			v.In("expose").Check(p.checkIngressPort(e.Port.Port))
 		}
 	}
 	if certs := spec.Certificates(); certs != nil && certs.CredentialName != "" {
-		v.In("external").In("externalCerts").In("credentialName").Check(p.checkCredential(certs.CredentialName))
+		v.In("expose").In("tls").In("credentialName").Check(p.checkCredential(certs.CredentialName))
 	}
 	for i, rule := range spec.JWT {
 		if rule.JWKSURI != "" {

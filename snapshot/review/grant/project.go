@@ -53,7 +53,7 @@ func (p *project) require(isGranted bool, noun, value, list string) string {
 
 func (p *project) hasCluster(cluster *intent.Object) bool {
 	return p.clusters[v1.AllClusters] ||
-		p.ClusterSelector.Matches(cluster.Metadata.Labels) ||
+		p.SelectsCluster(cluster.Metadata.Labels) ||
 		p.clusters[cluster.Path.ClusterName()]
 }
 
@@ -67,7 +67,7 @@ func (p *project) checkCluster(name string) string {
 // checkSelector checks that all clusters with the given labels are granted, including clusters that are added
 // later.
 func (p *project) checkSelector(labels map[string]string) string {
-	if p.clusters[v1.AllClusters] || p.ClusterSelector.Matches(labels) {
+	if p.clusters[v1.AllClusters] || p.SelectsCluster(labels) {
 		return ""
 	}
 	return fmt.Sprintf("could select a cluster that is not granted: the selector must include all labels in spec.clusterSelector of %s, which an admin sets",

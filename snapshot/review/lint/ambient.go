@@ -126,7 +126,7 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 				},
 			}
 		case !spec.HasSidecar() && plan.NeedsL7(st, service) && plan.HasAmbientClient(st, service, cluster):
-			return []clusterWarning{{warning.WaypointMissing, "routes and the traffic policy have no effect on ambient clients, because a service with management.sidecarProxy: no has no waypoint: remove that setting"}}
+			return []clusterWarning{{warning.WaypointMissing, "routes and the traffic policy have no effect on ambient clients, because a service with mesh: no-proxy has no waypoint: remove that setting"}}
 		case plan.WaypointOf(st, service, cluster) == "":
 			return out
 		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == v1.Ambient:

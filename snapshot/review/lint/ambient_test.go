@@ -36,7 +36,7 @@ func TestRemoteCallerWarning(t *testing.T) {
 		"only the client is mixed": {group(place("server", "", 0, 1), place("client", v1.Mixed, 0)), nil},
 	} {
 		m, service := fleettest.Fleet(t, 2), fleettest.ServiceSpec(0)
-		service.TargetPort = service.Port
+		service.Ports[0].TargetPort = service.Ports[0].Port
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))
 		warnings, err := WriteWarnings(t.Context(), diff.New(m.MustChange(t, test.write)), nil)
 		if err != nil {

@@ -99,7 +99,7 @@ func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.
 // plaintextClientWarnings warns of plaintext clients that an open service refuses.
 func plaintextClientWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	spec := service.ServiceSpec()
-	refusesPlaintext := spec.Authorization == v1.AuthorizeOpen && spec.TLSMode() == v1.TLSMutual
+	refusesPlaintext := spec.Authorization == v1.AuthorizeOpen && spec.EffectiveTLSMode() == v1.TLSIstioMutual
 	if !refusesPlaintext || !st.HasPlaintextClient(service.Path) {
 		return nil
 	}
@@ -120,10 +120,10 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 		}
 	}
 	needsClient := hasNoClient(st, service) && !isForPeersOnly(st, service)
-	if isExposed := service.ServiceSpec().ExternalSupport; !isExposed && needsClient && len(st.ServerClusters(service)) > 0 {
+	if isExposed := service.ServiceSpec().IsExposed(); !isExposed && needsClient && len(st.ServerClusters(service)) > 0 {
 		out = append(out, plan.Problem{Name: warning.NoClients, Intent: service.Path, Message: "the service has no clients, so all calls from inside the mesh are refused: declare a client, or set authorization to audit or open"})
 	} else if isExposed && st.RestrictsAddresses(service) && len(st.ClientsWithCIDRs(service.Path)) == 0 {
-		out = append(out, plan.Problem{Name: warning.NoOutsideClients, Intent: service.Path, Message: "external.clientsOnly is set but no client has cidrs, so all calls from outside the mesh are refused: declare a client with cidrs, or remove external.clientsOnly"})
+		out = append(out, plan.Problem{Name: warning.NoOutsideClients, Intent: service.Path, Message: "outsideCallers is set but no client has cidrs, so all calls from outside the mesh are refused: declare a client with cidrs, or remove outsideCallers"})
 	}
 	return out
 }

@@ -57,7 +57,7 @@ func clientRuleWarnings(st *state.State, service *intent.Object) []plan.Problem 
 // outsideCallerWarnings warns of an exposed service whose ALLOW rules limit only its clients in the mesh.
 // EMCO's own traffic controller applies them to all callers.
 func outsideCallerWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	isPublic := service.ServiceSpec().ExternalSupport && !st.ListsAddresses(service)
+	isPublic := service.ServiceSpec().IsExposed() && !st.ListsAddresses(service)
 	if !isPublic || !intent.RestrictsCallers(service) {
 		return nil
 	}

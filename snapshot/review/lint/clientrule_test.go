@@ -22,9 +22,9 @@ func TestClientRuleWarnings(t *testing.T) {
 		group = "/v2/projects/p/groups/g"
 		in    = group + "/services/in"
 		jwt   = `,"jwt":[{"issuer":"i","jwksUri":"https://i.example/keys"}]`
-		http  = `"protocol":"HTTP"` + jwt
-		tcp   = `"protocol":"TCP"`
-		mixed = `"protocol":"HTTP","targetPort":8080,"ports":[{"port":9000,"protocol":"TCP","targetPort":19000}]` + jwt
+		http  = `"ports":[{"port":80,"protocol":"HTTP"}]` + jwt
+		tcp   = `"ports":[{"port":80,"protocol":"TCP"}]`
+		mixed = `"ports":[{"port":80,"protocol":"HTTP","targetPort":8080},{"port":9000,"protocol":"TCP","targetPort":19000}]` + jwt
 		users = `,"users":[{"issuer":"i","subjects":["s"]}]`
 	)
 	rule := func(action, url, access, more string) string {
@@ -100,7 +100,7 @@ func TestClientRuleWarnings(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			st := state.New()
 			st = fleettest.PutJSON(t, st, 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
-			st = fleettest.PutJSON(t, st, 2, in, []byte(`{"spec":{"app":"s","labels":{"app":"s"},"serviceName":"s","port":80,`+test.service+`}}`))
+			st = fleettest.PutJSON(t, st, 2, in, []byte(`{"spec":{"app":"s","labels":{"app":"s"},"serviceName":"s",`+test.service+`}}`))
 			st = fleettest.PutJSON(t, st, 3, in+"/clients/c", []byte(`{"spec":{"app":"c","labels":{"app":"c"},"namespaces":[],"cidrs":[]}}`))
 			for name, spec := range test.points {
 				st = fleettest.PutJSON(t, st, 4, in+"/clients/c/rules/"+name, []byte(`{"spec":`+spec+`}`))
@@ -120,7 +120,7 @@ func TestOutsideCallerWarnings(t *testing.T) {
 	const (
 		group   = "/v2/projects/p/groups/g"
 		service = group + "/services/in"
-		exposed = `,"externalSupport":true,"externalName":"api.example.com"`
+		exposed = `,"expose":{"hosts":["api.example.com"]}`
 	)
 	unrestricted := plan.NewProblem(warning.OutsideCallersUnrestricted, service, "the clients' allow rules don't restrict callers outside the mesh: "+
 		"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field")
@@ -131,12 +131,12 @@ func TestOutsideCallerWarnings(t *testing.T) {
 		{exposed, "", "ALLOW", true},
 		{exposed, "", "DENY", false},
 		{exposed, `"0.0.0.0/0"`, "ALLOW", false},
-		{exposed + `,"external":{"clientsOnly":true}`, "", "ALLOW", false},
+		{exposed + `,"outsideCallers":"cidrs"`, "", "ALLOW", false},
 		{exposed + `,"authorization":"open"`, "", "ALLOW", false},
 		{"", "", "ALLOW", false},
 	} {
 		st := fleettest.PutJSON(t, state.New(), 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
-		st = fleettest.PutJSON(t, st, 2, service, []byte(`{"spec":{"app":"s","labels":{"app":"s"},"serviceName":"s","port":80,"protocol":"HTTP"`+test.service+`}}`))
+		st = fleettest.PutJSON(t, st, 2, service, []byte(`{"spec":{"app":"s","labels":{"app":"s"},"serviceName":"s","ports":[{"port":80,"protocol":"HTTP"}]`+test.service+`}}`))
 		st = fleettest.PutJSON(t, st, 3, service+"/clients/c", []byte(`{"spec":{"app":"c","labels":{"app":"c"},"namespaces":[],"cidrs":[`+test.cidrs+`]}}`))
 		st = fleettest.PutJSON(t, st, 4, service+"/clients/c/rules/a", []byte(`{"spec":{"action":"`+test.action+`","url":["/status"],"access":["GET"]}}`))
 		if got := UnitWarnings(st, st.Get(service)); slices.Contains(got, unrestricted) != test.want {

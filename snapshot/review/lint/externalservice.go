@@ -41,7 +41,7 @@ func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	return []plan.Problem{
 		plan.NewProblem(warning.EgressOpenToNamespace, unit.Path,
 			"every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set labels",
-			group.Namespace, spec.ExternalServiceName, spec.App),
+			group.Namespace, spec.Host, spec.App),
 	}
 }
 
@@ -70,7 +70,7 @@ func otherPortWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	}
 	return []plan.Problem{plan.NewProblem(warning.OtherPortsUnreachable, unit.Path,
 		"%s receives a virtual address, so all pods of namespace %s can reach only its declared ports: %s",
-		spec.ExternalServiceName, st.Namespace(unit.Path), cure)}
+		spec.Host, st.Namespace(unit.Path), cure)}
 }
 
 // ambientNeighborWarnings warns of an external service that changes the calls of other apps, too.
@@ -82,14 +82,14 @@ func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner
 	return func(cluster *intent.Object) []clusterWarning {
 		plane := st.DataPlane(unit.Path.Group(), spec.App, cluster)
 		name := warning.AmbientCallsRedirected
-		message := "ztunnel applies this external service to all ambient pods that call " + spec.ExternalServiceName + ", so their calls may be redirected, refused, or sent without TLS: use sidecars for the apps that call this host"
+		message := "ztunnel applies this external service to all ambient pods that call " + spec.Host + ", so their calls may be redirected, refused, or sent without TLS: use sidecars for the apps that call this host"
 		if spec.IsPlain() {
 			if !plane.HasSidecars() {
 				return nil
 			}
 			name = warning.AmbientPortsUnreachable
 			message = "ambient pods in any namespace can't reach the other ports of " +
-				spec.ExternalServiceName + ", because sidecars need a virtual address for TCP: " +
+				spec.Host + ", because sidecars need a virtual address for TCP: " +
 				"set the protocol if it is HTTP or TLS, or move app " + spec.App + " to ambient mode"
 		}
 		for group := range st.SelectingCluster(cluster.Path) {

@@ -26,7 +26,7 @@ func gatewayNeighborWarnings(_ *state.State, group *intent.Object) clusterWarner
 // admittedNeighborWarnings is like gatewayNeighborWarnings, for a service that admits the gateway.
 func admittedNeighborWarnings(st *state.State, service *intent.Object) clusterWarner {
 	spec := service.ServiceSpec()
-	admitsGateways := spec.ExternalSupport || st.GatewayClient(service.Path) != nil
+	admitsGateways := spec.IsExposed() || st.GatewayClient(service.Path) != nil
 	if !admitsGateways || !spec.RestrictsCallers() || !spec.HasSidecar() {
 		return nil
 	}

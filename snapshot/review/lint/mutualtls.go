@@ -26,9 +26,9 @@ func (w *writeWarnings) addAutoMTLSWarning(d *diff.Diff, service *intent.Object,
 
 	for _, members := range plan.ClassesOf(d.Old, before, plan.RoutingPart).Partition(d.Old, clusters) {
 		s := plan.BuildParts(d.Old, before, d.Old.Get(members[0]), plan.RoutingPart).Service
-		if s != nil && s.TLSMode == v1.TLSMutual && !s.UsesAutoMTLS {
+		if s != nil && s.TLSMode == v1.TLSIstioMutual && !s.UsesAutoMTLS {
 			problem := plan.NewProblem(warning.CallersUseAutoMTLS, service.Path,
-				"callers in the same cluster no longer insist on mutual TLS, and would send plain text to an endpoint without a sidecar: to prevent that, set management.tlsType to MUTUAL")
+				"callers in the same cluster no longer insist on mutual TLS, and would send plain text to an endpoint without a sidecar: to prevent that, set tlsMode to ISTIO_MUTUAL")
 			w.add([]plan.Problem{problem}, members...)
 		}
 	}

@@ -8,9 +8,9 @@ import (
 func TestAutoMTLSWarning(t *testing.T) {
 	const plain = "protocol: HTTP, clients: [till], "
 	relaxed := []string{"service catalog on a, b: callers in the same cluster no longer insist on mutual TLS, " +
-		"and would send plain text to an endpoint without a sidecar: to prevent that, set management.tlsType to MUTUAL"}
+		"and would send plain text to an endpoint without a sidecar: to prevent that, set tlsMode to ISTIO_MUTUAL"}
 	for before, want := range map[string][]string{
-		plain + "management: {tlsType: MUTUAL}":                                                        relaxed,
+		plain + "tlsMode: ISTIO_MUTUAL":                                                                relaxed,
 		plain + "headless: true":                                                                       relaxed,
 		plain + "scope: fleet":                                                                         relaxed,
 		plain + "trafficPolicy: {loadBalancing: {type: PASSTHROUGH}}":                                  relaxed,
@@ -22,7 +22,7 @@ func TestAutoMTLSWarning(t *testing.T) {
 		if got := warningsOfEdit(t, shopDocuments("", before), shopDocuments("", plain)); !slices.Equal(got, want) {
 			t.Errorf("after %s: got %q, want %q", before, got, want)
 		}
-		if got := warningsOfEdit(t, shopDocuments("", before), shopDocuments("", plain+"management: {tlsType: MUTUAL}")); got != nil {
+		if got := warningsOfEdit(t, shopDocuments("", before), shopDocuments("", plain+"tlsMode: ISTIO_MUTUAL")); got != nil {
 			t.Errorf("with the remedy, after %s: got %q", before, got)
 		}
 	}

@@ -19,15 +19,15 @@ func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	fix := "use a dedicated service account for the app"
 	switch {
 	case !spec.HasSidecar():
-		fix = "set peers: allow"
+		fix = "set callsBetweenReplicas: allow"
 	case st.ServerAccount(service).Name != "":
-		fix += ", or set peers: allow to admit every pod with this account"
-	case spec.Peers == v1.PeersAllow:
-		obstacle += ", and peers: allow requires it"
+		fix += ", or set callsBetweenReplicas: allow to admit every pod with this account"
+	case spec.CallsBetweenReplicas == v1.ReplicasAllow:
+		obstacle += ", and callsBetweenReplicas: allow requires it"
 	}
 	return []plan.Problem{
 		plan.NewProblem(warning.PeersRefused, service.Path,
-			"the service's pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny",
+			"the service's pods can't call each other, because %s. If they need to, %s. Otherwise set callsBetweenReplicas: deny",
 			obstacle, fix),
 	}
 }

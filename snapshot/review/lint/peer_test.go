@@ -34,16 +34,16 @@ func TestPeerWarningAppearsOnce(t *testing.T) {
 	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 	service := func(authorization, peers string, port int) []intent.Op {
 		spec := fleettest.ServiceSpec(0)
-		spec.Authorization, spec.Peers, spec.Port = authorization, peers, port
+		spec.Authorization, spec.CallsBetweenReplicas, spec.Ports[0].Port = authorization, peers, port
 		return []intent.Op{fleettest.PutOp(t, path, spec), fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec())}
 	}
 
 	expectWarnings(t, m, service(v1.AuthorizeAudit, "", 80))
 	expectWarnings(t, m, service(v1.AuthorizeClients, "", 80), "the service's pods can't call each other, because other apps may also use the service account default. "+
-		"If they need to, use a dedicated service account for the app, or set peers: allow to admit every pod with this account. Otherwise set peers: deny")
+		"If they need to, use a dedicated service account for the app, or set callsBetweenReplicas: allow to admit every pod with this account. Otherwise set callsBetweenReplicas: deny")
 	expectWarnings(t, m, service(v1.AuthorizeClients, "", 81))
-	expectWarnings(t, m, service(v1.AuthorizeClients, v1.PeersAllow, 81))
-	expectWarnings(t, m, service(v1.AuthorizeClients, v1.PeersDeny, 81))
+	expectWarnings(t, m, service(v1.AuthorizeClients, v1.ReplicasAllow, 81))
+	expectWarnings(t, m, service(v1.AuthorizeClients, v1.ReplicasDeny, 81))
 }
 
 // TestHeadlessServiceForPeers checks the usual pair of Services that a Helm chart creates for a StatefulSet.
@@ -53,8 +53,8 @@ func TestHeadlessServiceForPeers(t *testing.T) {
 	group.ServiceAccounts = map[string]string{"server": "server"}
 	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
 	regular, headless := fleettest.ServiceSpec(0), fleettest.ServiceSpec(1)
-	regular.TargetPort = regular.Port
-	headless.Headless, headless.Labels, headless.Port, headless.TargetPort = true, regular.Labels, regular.Port, regular.Port
+	regular.Ports[0].TargetPort = regular.Ports[0].Port
+	headless.Headless, headless.Labels, headless.Ports[0].Port, headless.Ports[0].TargetPort = true, regular.Labels, regular.Ports[0].Port, regular.Ports[0].Port
 
 	expectWarnings(t, m, []intent.Op{
 		fleettest.PutOp(t, path, regular),

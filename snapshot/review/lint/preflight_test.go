@@ -15,9 +15,9 @@ func TestPreflightWarning(t *testing.T) {
 	cluster.Gateways = append(cluster.Gateways, v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: []string{"192.0.2.1"}})
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))...)
 	spec := fleettest.ServiceSpec(0)
-	spec.ExternalSupport, spec.ExternalName, spec.Peers = true, "api.example.com", v1.PeersDeny
+	spec.Expose, spec.CallsBetweenReplicas = &v1.Expose{Hosts: []string{"api.example.com"}}, v1.ReplicasDeny
 	spec.JWT = []v1.JWTRule{{Issuer: "idp", JWKSURI: "https://idp.example.com/keys"}}
-	spec.TargetPort = spec.Port
+	spec.Ports[0].TargetPort = spec.Ports[0].Port
 	service := fleettest.PutOp(t, path, spec)
 	cors := &v1.CORS{AllowOrigins: []v1.StringMatch{{Exact: "https://shop.example"}}}
 	public := fleettest.PutOp(t, path+"/clients/public", &intent.ClientSpec{App: "public", Labels: map[string]string{"app": "public"}, CIDRs: []string{"0.0.0.0/0"}})

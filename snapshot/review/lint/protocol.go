@@ -1,6 +1,8 @@
 package lint
 
 import (
+	"slices"
+
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -16,13 +18,20 @@ func protocolChangeWarnings(changes []state.Change) (out []plan.Problem) {
 		if c.Path.Kind() != intent.KindService || c.Old == nil || c.New == nil {
 			continue
 		}
-		before, after := c.Old.ServiceSpec(), c.New.ServiceSpec()
-		becomesTCP := before.Protocol == "HTTP" && after.Protocol == "TCP"
-		becomesHTTP := before.Protocol == "TCP" && after.Protocol == "HTTP"
-		if before.Port == after.Port && (becomesTCP || becomesHTTP) {
-			out = append(out, plan.NewProblem(warning.ProtocolChanged, c.Path,
-				"port %d changes from %s to %s: if that is not intended, set protocol: %s",
-				after.Port, before.Protocol, after.Protocol, before.Protocol))
+		old := c.Old.ServiceSpec().Ports
+		for _, after := range c.New.ServiceSpec().Ports {
+			i := slices.IndexFunc(old, after.HasSameNumber)
+			if i < 0 {
+				continue
+			}
+			before := old[i]
+			becomesTCP := before.Protocol == "HTTP" && after.Protocol == "TCP"
+			becomesHTTP := before.Protocol == "TCP" && after.Protocol == "HTTP"
+			if becomesTCP || becomesHTTP {
+				out = append(out, plan.NewProblem(warning.ProtocolChanged, c.Path,
+					"port %d changes from %s to %s: if that is not intended, set protocol: %s",
+					after.Port, before.Protocol, after.Protocol, before.Protocol))
+			}
 		}
 	}
 	return out

@@ -21,7 +21,7 @@ func TestProtocolChangeWarnings(t *testing.T) {
 		{"GRPC", nil},
 	} {
 		spec := fleettest.ServiceSpec(0)
-		spec.Protocol = step.protocol
+		spec.Ports[0].Protocol = step.protocol
 		got, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec))
 		if err != nil || !slices.Equal(got, step.want) {
 			t.Errorf("%s: got %q, %v, want %q", step.protocol, got, err, step.want)

@@ -41,11 +41,11 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		limited := intent.RestrictsCallers(other)
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
 		if intent.IsSameService(service, other) {
-			wantsPlaintext := spec.TLSMode() == v1.TLSNone && !spec.ExternalSupport
-			if wantsPlaintext && theirs.TLSMode() == v1.TLSMutual && len(shared) > 0 {
+			wantsPlaintext := spec.EffectiveTLSMode() == v1.TLSDisable && !spec.IsExposed()
+			if wantsPlaintext && theirs.EffectiveTLSMode() == v1.TLSIstioMutual && len(shared) > 0 {
 				out = append(out, plan.NewProblem(warning.TLSModeOverridden, service.Path,
-					"management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there",
-					v1.TLSNone, strings.Join(shared, ", "), other.Path))
+					"tlsMode %s has no effect on ports %s: %s describes the same service and requires mutual TLS there",
+					v1.TLSDisable, strings.Join(shared, ", "), other.Path))
 			}
 			continue
 		}
@@ -134,8 +134,8 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 			warn(warning.SettingNeedsMesh, service.Path, "globalName has no effect without a mesh: clients call the service as %s.%s",
 				spec.ServiceName, st.Namespace(service.Path))
 		}
-		if spec.Management != nil && spec.Management.SidecarProxy == "yes" {
-			warn(warning.SettingNeedsMesh, service.Path, "management.sidecarProxy has no effect without a mesh")
+		if spec.EMCO.Management.SidecarProxy == "yes" {
+			warn(warning.SettingNeedsMesh, service.Path, "EMCO's sidecarProxy has no effect without a mesh")
 		}
 	}
 	for client := range st.List(intent.KindClient, service.Path) {

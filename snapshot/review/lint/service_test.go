@@ -43,7 +43,7 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 	}{
 		{func() {}, nil, limited},
 		{func() { other.Authorization = v1.AuthorizeClients }, both(b, a), both(a, b)},
-		{func() { other.TargetPort = 9090 }, nil, nil},
+		{func() { other.Ports[0].TargetPort = 9090 }, nil, nil},
 	} {
 		step.change()
 		spec := *other
@@ -99,7 +99,7 @@ func TestSidecarlessWarnings(t *testing.T) {
 	}{
 		{"with a proxy", func(*v1.ServiceSpec) {}, nil},
 		{"without a sidecar", func(s *v1.ServiceSpec) {
-			s.Management = &v1.Management{SidecarProxy: "no"}
+			s.Mesh = v1.MeshNoProxy
 			s.TrafficPolicy, s.GlobalName = &v1.TrafficPolicy{}, "svc.example"
 		}, []plan.Problem{
 			{Name: warning.AllAddressesAllowed, Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
@@ -107,12 +107,12 @@ func TestSidecarlessWarnings(t *testing.T) {
 			{Name: warning.RuleNeedsSidecar, Intent: in + "/clients/c/rules/ap", Message: onlyPorts},
 		}},
 		{"without a mesh", func(s *v1.ServiceSpec) {
-			s.ServiceMesh, s.Management = "none", &v1.Management{SidecarProxy: "yes"}
+			s.Mesh, s.EMCO.Management.SidecarProxy = v1.MeshNone, "yes"
 			s.TrafficPolicy, s.GlobalName = &v1.TrafficPolicy{}, "svc.example"
 		}, []plan.Problem{
 			{Name: warning.SettingNeedsMesh, Intent: in, Message: "trafficPolicy has no effect without the mesh's proxies"},
 			{Name: warning.SettingNeedsMesh, Intent: in, Message: "globalName has no effect without a mesh: clients call the service as svc0.shop"},
-			{Name: warning.SettingNeedsMesh, Intent: in, Message: "management.sidecarProxy has no effect without a mesh"},
+			{Name: warning.SettingNeedsMesh, Intent: in, Message: "EMCO's sidecarProxy has no effect without a mesh"},
 			{Name: warning.AllAddressesAllowed, Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
 			{Name: warning.AllAddressesAllowed, Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
 			{Name: warning.RuleNeedsSidecar, Intent: in + "/clients/c/rules/ap", Message: onlyPorts},

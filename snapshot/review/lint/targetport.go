@@ -71,7 +71,7 @@ func admitsByPort(st *state.State, service *intent.Object) bool {
 		if !runTogether(st, service, other) {
 			continue
 		}
-		acceptsPlainText := spec.TLSMode() != v1.TLSMutual && other.ServiceSpec().TLSMode() == v1.TLSMutual
+		acceptsPlainText := spec.EffectiveTLSMode() != v1.TLSIstioMutual && other.ServiceSpec().EffectiveTLSMode() == v1.TLSIstioMutual
 		if isRestricted || intent.RestrictsCallers(other) || acceptsPlainText {
 			return true
 		}

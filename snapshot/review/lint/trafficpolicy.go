@@ -45,8 +45,8 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 		return nil
 	}
 	setting := "consistentHash"
-	if lb := spec.TrafficPolicy.LoadBalancing; lb.WarmupSeconds > 0 {
-		setting = "warmupSeconds"
+	if lb := spec.TrafficPolicy.LoadBalancing; lb.Warmup != "" {
+		setting = "warmup"
 	} else if lb.ConsistentHash == nil {
 		return nil
 	}

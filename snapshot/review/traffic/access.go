@@ -38,8 +38,8 @@ func (id identity) String() string {
 
 // over returns the identity that a service sees on a connection with tlsMode. Only mutual TLS carries an
 // identity.
-func (id identity) over(tlsMode string) identity {
-	if tlsMode != v1.TLSMutual {
+func (id identity) over(tlsMode v1.TLSMode) identity {
+	if tlsMode != v1.TLSIstioMutual {
 		return identity{}
 	}
 	return id

@@ -56,7 +56,7 @@ func (c *comparison) exposureNotes(p intent.Path) []string {
 
 	spec := after.ServiceSpec()
 	host := next.ExternalHost(after)
-	if host != "" && (before == nil || !before.ServiceSpec().ExternalSupport) {
+	if host != "" && (before == nil || !before.ServiceSpec().IsExposed()) {
 		part := "all paths"
 		if !spec.IsHTTP() {
 			part = "the ports"

@@ -27,7 +27,7 @@ func accountsOp(t *testing.T, group intent.Path, namespace string, accounts map[
 // serviceOp returns the operation that stores the first group's first service, modified by edit.
 func serviceOp(t *testing.T, edit func(*v1.ServiceSpec)) intent.Op {
 	spec := fleettest.ServiceSpec(0)
-	spec.TargetPort = spec.Port
+	spec.Ports[0].TargetPort = spec.Ports[0].Port
 	edit(spec)
 	return fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
 }
@@ -68,9 +68,9 @@ func TestPeers(t *testing.T) {
 	const foreign = "/v2/projects/q/groups/g"
 	job := map[string]string{"job": "db"}
 	asDefault := accountsOp(t, own, "shop", map[string]string{"server": "default"})
-	allow := serviceOp(t, func(s *v1.ServiceSpec) { s.Peers = v1.PeersAllow })
+	allow := serviceOp(t, func(s *v1.ServiceSpec) { s.CallsBetweenReplicas = v1.ReplicasAllow })
 	samePods := fleettest.ServiceSpec(0)
-	samePods.ServiceName, samePods.Port, samePods.Peers = "admin", 9090, v1.PeersDeny
+	samePods.ServiceName, samePods.Ports[0].Port, samePods.CallsBetweenReplicas = "admin", 9090, v1.ReplicasDeny
 	open := fleettest.ServiceSpec(1)
 	open.Authorization = v1.AuthorizeOpen
 
@@ -82,9 +82,9 @@ func TestPeers(t *testing.T) {
 		"same account in another namespace": {[]intent.Op{accountsOp(t, other, "bank", job)}, response.CausePeer, nil},
 		"same account in another project":   {[]intent.Op{accountsOp(t, foreign, "shop", job)}, response.CausePeer, nil},
 		"another version of the app":        {[]intent.Op{accountsOp(t, other, "shop", map[string]string{"server": "db"})}, response.CausePeer, nil},
-		"no sidecar":                        {[]intent.Op{serviceOp(t, func(s *v1.ServiceSpec) { s.ServiceMesh = "none" })}, response.CausePeer, nil},
+		"no sidecar":                        {[]intent.Op{serviceOp(t, func(s *v1.ServiceSpec) { s.Mesh = v1.MeshNone })}, response.CausePeer, nil},
 		"allowed with the default account":  {[]intent.Op{asDefault, allow}, response.CausePeer, nil},
-		"denied":                            {[]intent.Op{serviceOp(t, func(s *v1.ServiceSpec) { s.Peers = v1.PeersDeny })}, response.CauseNotAClient, []string{denied}},
+		"denied":                            {[]intent.Op{serviceOp(t, func(s *v1.ServiceSpec) { s.CallsBetweenReplicas = v1.ReplicasDeny })}, response.CauseNotAClient, []string{denied}},
 		"denied by another service":         {[]intent.Op{fleettest.PutOp(t, second, samePods)}, response.CauseNotAClient, []string{denied}},
 		"shared with another group":         {[]intent.Op{accountsOp(t, other, "shop", job)}, response.CauseNotAClient, shared},
 		"shared with a client of another service": {
@@ -155,11 +155,11 @@ func TestClientsGetListedPorts(t *testing.T) {
 	expectPorts("db", 8080, 9090)
 
 	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can call all ports of its pods: to restrict the clients to the listed ports, specify targetPort for each port"},
-		serviceOp(t, func(s *v1.ServiceSpec) { s.TargetPort = 0 }))
+		serviceOp(t, func(s *v1.ServiceSpec) { s.Ports[0].TargetPort = 0 }))
 	expectPorts("client", 8080, 9090)
 
 	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can no longer call the unlisted ports of its pods"},
-		serviceOp(t, func(s *v1.ServiceSpec) { s.TargetPort, s.Headless = 0, true }))
+		serviceOp(t, func(s *v1.ServiceSpec) { s.Ports[0].TargetPort, s.Headless = 0, true }))
 	expectPorts("client", 8080)
 
 	unlisted := fleettest.ClientRuleSpec("GET")
@@ -177,7 +177,7 @@ func TestSharedAccountNotes(t *testing.T) {
 	}
 	expectAccessNotes(t, m, nil, accountsOp(t, fleettest.GroupPath(0), "shop", map[string]string{"server": "db", "client": "client", "carts": "client"}))
 	expectAccessNotes(t, m, note("p/g0/carts"), fleettest.PutOp(t, client, fleettest.ClientSpec()))
-	expectAccessNotes(t, m, nil, serviceOp(t, func(s *v1.ServiceSpec) { s.Port = 80 }))
+	expectAccessNotes(t, m, nil, serviceOp(t, func(s *v1.ServiceSpec) { s.Ports[0].Port = 80 }))
 
 	// An app gains access only when it is placed in the client's trust domain.
 	accounts, apart := map[string]string{"job": "client"}, fleettest.ClusterSpec(1)
@@ -217,8 +217,8 @@ func TestSharedAccountInListedNamespace(t *testing.T) {
 func TestNeighborsInGatewayNamespace(t *testing.T) {
 	path := fleettest.ServicePath(0, 0)
 	gatewayClient := fleettest.PutOp(t, path+"/clients/gateway", &intent.ClientSpec{IngressGateway: true})
-	exposure := serviceOp(t, func(s *v1.ServiceSpec) { s.ExternalSupport = true })
-	redirect := fleettest.PutOp(t, path+"/routes/r", &v1.RouteSpec{Redirect: &v1.Redirect{URI: "/"}})
+	exposure := serviceOp(t, func(s *v1.ServiceSpec) { s.Expose = &v1.Expose{} })
+	redirect := fleettest.PutOp(t, path+"/routes/r", &v1.RouteSpec{Redirect: &v1.Redirect{Path: "/"}})
 
 	for name, test := range map[string]struct {
 		gatewayNamespace string
@@ -308,12 +308,12 @@ func narrowerServiceOps(t *testing.T, st *state.State, peers string) []intent.Op
 	group := *st.Get(fleettest.GroupPath(0)).GroupSpec()
 	group.AppLabels = map[string]map[string]string{"server": {"app": "server0", "role": "primary"}}
 	spec := fleettest.ServiceSpec(1)
-	spec.Labels, spec.Peers = nil, peers
+	spec.Labels, spec.CallsBetweenReplicas = nil, peers
 	return []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), &group), fleettest.PutOp(t, fleettest.ServicePath(0, 1), spec)}
 }
 
 func TestNarrowerServiceDeniesPeers(t *testing.T) {
-	for peers, want := range map[string]response.Cause{"": response.CausePeer, v1.PeersDeny: response.CauseNotAClient} {
+	for peers, want := range map[string]response.Cause{"": response.CausePeer, v1.ReplicasDeny: response.CauseNotAClient} {
 		m := storeWithAccounts(t)
 		m.MustApply(t, narrowerServiceOps(t, m.State(), peers)...)
 		if got := explainGet(t, m.State(), "server", "/"); got.Cause != want {
@@ -372,5 +372,5 @@ func TestGatewayClient(t *testing.T) {
 
 func TestExposureNote(t *testing.T) {
 	expectAccessNotes(t, storeWithAccounts(t), []string{"the ingress gateways publish all paths of svc0.shop.mesh.internal as shop.example, whatever the app's own gateway routes allow"},
-		serviceOp(t, func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example" }))
+		serviceOp(t, func(s *v1.ServiceSpec) { s.Expose = &v1.Expose{Hosts: []string{"shop.example"}} }))
 }

@@ -82,7 +82,7 @@ func TestCompareIdentities(t *testing.T) {
 	store.MustApply(t, fleettest.PutOp(t, in, fleettest.ServiceSpec(0)), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
 	report, twin := fleettest.ClientSpec(), fleettest.ClientSpec()
 	report.Labels, report.ServiceAccount, twin.App = map[string]string{"app": "report"}, "report", "twin"
-	redirect := &v1.RouteSpec{Match: []v1.Match{{Clients: []string{"c"}, Methods: []string{"PUT"}}}, Redirect: &v1.Redirect{URI: "/"}}
+	redirect := &v1.RouteSpec{Match: []v1.Match{{Clients: []string{"c"}, Methods: []string{"PUT"}}}, Redirect: &v1.Redirect{Path: "/"}}
 	const service, way = " svc0.shop.mesh.internal:8080", ": all calls are allowed; goes to c0; uses mutual TLS; passes through an east-west gateway"
 	for _, step := range []struct {
 		name string

@@ -31,7 +31,7 @@ type arrival struct {
 }
 
 // enterPods returns the hops at the pods of the service: TLS, and the policies.
-func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id identity, requests []request) []response.Hop {
+func (t *trace) enterPods(d *departure, server intent.Path, tlsMode v1.TLSMode, id identity, requests []request) []response.Hop {
 	s := t.graphBuilderOn(server)
 	a := arrival{trace: t, server: s, service: t.serviceIn(s.state)}
 	spec := t.service.ServiceSpec()
@@ -41,7 +41,7 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 		callerPlane := s.state.DataPlane(t.app.group, t.app.name, record)
 		spec = a.service.ServiceSpec()
 		isGateway := t.app.isGateway || intent.SelectsGateway(t.app.appLabel)
-		a.pods = s.podsCalledBy((callerPlane.HasZtunnel() || isGateway) && tlsMode == v1.TLSMutual, a.service, server)
+		a.pods = s.podsCalledBy((callerPlane.HasZtunnel() || isGateway) && tlsMode == v1.TLSIstioMutual, a.service, server)
 		mayBeAmbient := s.state.DataPlane(a.service.Path.Group(), spec.App, record).HasZtunnel()
 		hasWaypoint := a.pods.isTarget && !a.pods.bypassesWaypoint
 		isFromSidecar := callerPlane.HasSidecars() && !t.app.isGateway
@@ -106,14 +106,14 @@ func (a *arrival) isMutualTLSOptional(d *departure) bool {
 }
 
 // acceptConnection compares the TLS mode of the client's proxy with that of the pods.
-func (a *arrival) acceptConnection(d *departure, clientMode string) response.Outcome {
+func (a *arrival) acceptConnection(d *departure, clientMode v1.TLSMode) response.Outcome {
 	service := a.trace.service.Path
-	isMutual := clientMode == v1.TLSMutual
+	isMutual := clientMode == v1.TLSIstioMutual
 	root := plan.RootNamespace(a.eval.cluster)
 	st := a.server.state
 	sendsTLSToHTTPPort := clientMode == v1.TLSSimple && a.eval.isHTTP
 	if sendsTLSToHTTPPort && a.service != nil && plan.ServedPlane(st, a.service, st.Get(a.pods.cluster)).HasSidecars() {
-		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service),
+		return refused(response.CauseTLSMode, service, a.editFix("Change tlsMode", service),
 			"the service's sidecar doesn't pass TLS through to the app on an HTTP port")
 	}
 
@@ -140,7 +140,7 @@ func (a *arrival) acceptConnection(d *departure, clientMode string) response.Out
 		o = refused(response.CauseRawPolicy, decider.unit, a.editFix("Change the policy's mode", decider.unit), "%s %s",
 			decider.title(), demand)
 	default:
-		o = refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service %s", demand)
+		o = refused(response.CauseTLSMode, service, a.editFix("Change tlsMode", service), "the service %s", demand)
 	}
 
 	for _, other := range ofType(a.doubtful, resource.PeerAuthentication) {
@@ -368,7 +368,7 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	case a.client == nil || !contains(a.clustersOf(st, &a.app), from):
 		return a.explainUndeclared(st, a.service)
 	case a.eval.id == identity{}:
-		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set management.tlsType to MUTUAL", a.service.Path),
+		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set tlsMode to ISTIO_MUTUAL", a.service.Path),
 			"the service recognizes clients by their mutual TLS identity, and the call has no identity")
 	case !a.app.isGateway && !contains(st.Visibility(a.service).CallersOf(a.client, a.pods.cluster), from):
 		return a.outOfScope(a.callsOf(a.server, a.service))

@@ -3,6 +3,7 @@ package traffic
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -20,7 +21,7 @@ func TestDrains(t *testing.T) {
 	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
 	store.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
 	web, db, tcp := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1), fleettest.ServiceSpec(1)
-	tcp.Protocol = "TCP"
+	tcp.Ports[0].Protocol = "TCP"
 	spread := fleettest.GroupSpec("shop", 0, 1)
 	spread.Placements[1].Clusters = fleettest.ClusterRefs(1, 2)
 	split := &v1.RouteSpec{Split: []v1.Split{{Weight: 100, Cluster: "edge/c0"}}}
@@ -122,14 +123,14 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: %s, project: shop, group: prod}
-spec: {port: 80, targetPort: 80, protocol: HTTP, clients: [web], %s}
+spec: {ports: [{port: 80, targetPort: 80, protocol: HTTP}], clients: [web], %s}
 `, name, fields)
 	}
 	chat := func(fields string) string {
-		return service("chat", "ports: [{port: 1883, targetPort: 1883, protocol: TCP}], "+fields)
+		return strings.Replace(service("chat", fields), "HTTP}", "HTTP}, {port: 1883, targetPort: 1883, protocol: TCP}", 1)
 	}
 	exposed := func(name, secret string) string {
-		return service(name, fmt.Sprintf("externalSupport: true, externalName: %s.example.com, external: {externalCerts: {credentialName: %s}}", name, secret))
+		return service(name, fmt.Sprintf("expose: {hosts: [%s.example.com], tls: {credentialName: %s}}", name, secret))
 	}
 	atCallers := func(clusters string) []string {
 		return []string{"open TCP connections to chat.shop.mesh.internal on " + clusters + " will be closed within 45 s, because their routes change"}

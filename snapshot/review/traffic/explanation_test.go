@@ -210,7 +210,7 @@ func suggestedOps(t *testing.T, st *state.State, service *intent.Object, suggest
 func TestExplanationWithInferredLabels(t *testing.T) {
 	store, service := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0)
 	spec, unlabeled := fleettest.ServiceSpec(0), fleettest.ClientSpec()
-	spec.ServiceMesh, spec.Authorization = "none", v1.AuthorizeClients
+	spec.Mesh, spec.Authorization = v1.MeshNone, v1.AuthorizeClients
 	unlabeled.Labels, unlabeled.ServiceAccount = nil, "batch"
 	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
 	store.MustApply(t, fleettest.PutOp(t, service, spec),
@@ -305,8 +305,8 @@ func TestSuggestedExternalService(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 1})
 	external := fleettest.ChainService("local-0").Parent() + "/external-services/maps"
 	spec := v1.ExternalServiceSpec{
-		App: "central-0", Labels: map[string]string{"app": "central-0"}, ExternalServiceName: "maps.example.com", Port: 80, Protocol: "HTTP", Resolution: "DNS",
-		TLS: &v1.ExternalServiceTLS{Mode: v1.TLSSimple}, EgressGateway: true,
+		App: "central-0", Labels: map[string]string{"app": "central-0"}, Host: "maps.example.com", Port: 80, Protocol: "HTTP", Resolution: "DNS",
+		TLS: &v1.ExternalServiceTLS{Mode: v1.OriginateSimple}, EgressGateway: true,
 	}
 	store.MustApply(t, fleettest.PutOp(t, external, new(spec)))
 	in := newCallQuery(callQueryOf(store.State(), nil))
@@ -350,7 +350,8 @@ func TestSuggestionForAuditedService(t *testing.T) {
 func TestExplanationWithFailover(t *testing.T) {
 	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
 	old, spec := store.State().Revision(), *store.State().Get(service).ServiceSpec()
-	spec.Port++
+	spec.Ports = slices.Clone(spec.Ports)
+	spec.Ports[0].Port++
 	store.MustApply(t, fleettest.PutOp(t, service, &spec))
 	behind := map[intent.Path]intent.Revision{fleettest.DataCenterPath(0): old}
 	e, err := Explain(t.Context(), callQueryOf(store.State(), behind), Question{Client: "local-0", Service: service})

@@ -22,7 +22,7 @@ func (s *subject) externalServicesIn(st *state.State) []*intent.Object {
 	for _, group := range st.GroupsInNamespace(s.app.namespace, s.cluster) {
 		for o := range st.List(intent.KindExternalService, group.Path) {
 			spec := o.ExternalServiceSpec()
-			isCalled := cmp.Or(s.port.Port, spec.Port) == spec.Port && matchesHost(s.host, spec.ExternalServiceName)
+			isCalled := cmp.Or(s.port.Port, spec.Port) == spec.Port && matchesHost(s.host, spec.Host)
 			switch {
 			case !isCalled || !plan.Concerns(st, o, st.Get(s.cluster)):
 			case group.Path == s.app.group && spec.App == s.app.name:
@@ -119,7 +119,7 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 		add(response.HopRoute, passes("calls leave without an egress gateway"))
 	}
 	if spec.OriginatesTLS() {
-		add(response.HopTLS, passes("the mesh originates %s TLS", strings.ToLower(spec.TLS.Mode)))
+		add(response.HopTLS, passes("the mesh originates %s TLS", strings.ToLower(string(spec.TLS.Mode))))
 	}
 	t.addNote("The host is outside the mesh, and may refuse the call itself.")
 	switch rejection := plan.CredentialRejection(s.state, external); {

@@ -131,7 +131,7 @@ func calleeOf(unit *intent.Object) string {
 	case *v1.ServiceSpec:
 		return spec.App
 	case *v1.ExternalServiceSpec:
-		return spec.ExternalServiceName
+		return spec.Host
 	}
 	return ""
 }
@@ -184,7 +184,7 @@ func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, se
 		for client := range st.List(intent.KindClient, service.Path) {
 			c.Add(visibility.CallersOf(client, server))
 		}
-		if service.ServiceSpec().ExternalSupport { // other clusters' ingress gateways may fail over to server
+		if service.ServiceSpec().IsExposed() { // other clusters' ingress gateways may fail over to server
 			c.Add(visibility.ServersFor(server))
 		}
 	}

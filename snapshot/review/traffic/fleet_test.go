@@ -205,7 +205,7 @@ func copiesOf(t *testing.T, roll fleettest.Dice, original *intent.Object, n int)
 	for i := range n {
 		name, spec := fmt.Sprint(original.Path.Name(), "-", i), fleettest.CopySpec(original.Path, original.ClusterSpec())
 		half := fmt.Sprint(i / minClassSize)
-		spec.Network, spec.Authorities = &name, nil
+		spec.Network, spec.ConfigSourceHosts = &name, nil
 		spec.Zone = []string{spec.Zone, name, "half" + half}[zones]
 		spec.TrustDomain = []string{spec.TrustDomain, name + ".example", "half" + half + ".example"}[domains]
 		if isDivided && half == "1" {
@@ -318,7 +318,7 @@ func expandDependencies(all []Dependency) (out []string) {
 // reported for another. Add a new field to the key, or list it here if no verdict or route depends on it.
 func TestClusterKeyHasEveryField(t *testing.T) {
 	want := []string{
-		"spec.Network", "spec.IsTrustDomainAssumed", "spec.Authorities", "spec.DNS.Provider", "spec.DNS.Zone",
+		"spec.Network", "spec.IsTrustDomainAssumed", "spec.ConfigSourceHosts", "spec.DNS.Provider", "spec.DNS.Zone",
 		"spec.Retired", "spec.AllowUnauthenticated", "spec.Probes", "spec.ReportFailedCalls", "spec.FailedCallsAddress",
 	}
 	f := newFleet(nil, fleettest.NewMemoryStore().State())

@@ -127,7 +127,7 @@ func (s *graphBuilder) addService(service *intent.Object) {
 		s.collectClient(c, client, spec.AllPorts())
 	}
 	c.addOthers(spec.AllPorts())
-	if spec.ExternalSupport {
+	if spec.IsExposed() {
 		c.addIngress()
 	}
 }
@@ -135,8 +135,8 @@ func (s *graphBuilder) addService(service *intent.Object) {
 func (s *graphBuilder) addExternalService(unit *intent.Object) {
 	spec := unit.ExternalServiceSpec()
 	from := s.appNode(unit.Path.Group(), spec.App)
-	to := s.otherNode(response.NodeHost, spec.ExternalServiceName)
-	key := callKey{from: from, to: to, host: spec.ExternalServiceName, port: spec.Port}
+	to := s.otherNode(response.NodeHost, spec.Host)
+	key := callKey{from: from, to: to, host: spec.Host, port: spec.Port}
 	for _, cluster := range s.among(s.state.ExternalServiceClusters(unit)) {
 		if !s.canSee(cluster, unit.Path) {
 			continue
@@ -150,15 +150,15 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 			addUnevaluated(&way, s.unevaluatedAtGateway(cluster, gateway)...)
 		}
 		app := pods{cluster: cluster, namespace: s.state.Namespace(unit.Path)}
-		addUnevaluated(&way, s.unevaluatedForHost(app, hostUse{host: spec.ExternalServiceName, ruleNamespace: app.namespace})...)
+		addUnevaluated(&way, s.unevaluatedForHost(app, hostUse{host: spec.Host, ruleNamespace: app.namespace})...)
 		addUnevaluated(&way, s.unevaluatedAtProxy(app, false)...)
 		if !canLeave {
 			way.Problems = []string{"the cluster has no usable egress gateway"}
 		}
 
-		tls := v1.TLSNone
+		tls := v1.TLSDisable
 		if spec.OriginatesTLS() {
-			tls = spec.TLS.Mode
+			tls = v1.TLSMode(spec.TLS.Mode) // SIMPLE or MUTUAL
 		}
 		way.Routes = []response.Route{{Shares: []response.Share{{Weight: 100, Clusters: [][]string{}, TLS: tls}}}}
 

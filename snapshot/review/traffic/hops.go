@@ -100,7 +100,7 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 			refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ShortClusterName(), t.host, t.port.Port))
 		if contains(t.known.ServerClusters(t.service), t.cluster) {
 			d.name.Outcome = passes("only Kubernetes resolves the Service %s", spec.ServiceName)
-			d.routes = directRoutes(t.cluster, spec.TLSMode())
+			d.routes = directRoutes(t.cluster, spec.EffectiveTLSMode())
 		}
 		return d
 	}
@@ -137,11 +137,11 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 		}
 		if isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.state, service, record).HasZtunnel() { // ztunnel has no routing rules
 			host = r.OwnHost
-			d.routes = directRoutes(t.cluster, v1.TLSMutual)
+			d.routes = directRoutes(t.cluster, v1.TLSIstioMutual)
 		}
 		if group := hidingGroup(s.state, record, t.app.namespace, s.state.Namespace(service.Path), r.OwnHost); group != "" && !isAmbient {
 			host = r.OwnHost
-			d.routes = directRoutes(t.cluster, v1.TLSNone)
+			d.routes = directRoutes(t.cluster, v1.TLSDisable)
 			d.hiddenBy = group
 		}
 	}
@@ -184,7 +184,7 @@ func (t *trace) departFromGateway(r *plan.CallerRoutes, isLocal bool) departure 
 		o = refused(response.CauseNoGateway, t.cluster, t.editFix("Add an ingress gateway to the cluster's gateways", t.cluster),
 			"%s has no ingress gateway", name)
 	default:
-		d.routes = directRoutes(t.cluster, r.Service.TLSMode())
+		d.routes = directRoutes(t.cluster, r.Service.EffectiveTLSMode())
 	}
 	d.name = t.newHop(response.HopName, t.cluster, o)
 	return d
@@ -470,7 +470,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 
 	var seen []request
 	for _, q := range requests {
-		if server != t.cluster && share.TLSMode == v1.TLSMutual && !s.state.MayUseAmbient() {
+		if server != t.cluster && share.TLSMode == v1.TLSIstioMutual && !s.state.MayUseAmbient() {
 			q.serverName = d.table.ServerName(share, t.port.Port)
 		}
 		seen = append(seen, q)
@@ -487,7 +487,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 		copied := *t // its notes would be about another call
 		tlsMode := clientMode
 		if trustDomain == "" {
-			tlsMode = v1.TLSNone
+			tlsMode = v1.TLSDisable
 		}
 		hops := copied.enterPods(d, server, tlsMode, identity{trustDomain: trustDomain, namespace: t.app.namespace, account: account}, seen)
 		return hops[len(hops)-1]

@@ -78,7 +78,7 @@ func TestLosses(t *testing.T) {
 		}
 		return spec
 	}
-	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) { s.Labels, s.Port = map[string]string{"app": "server0"}, 9090 }))
+	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) { s.Labels, s.Ports[0].Port = map[string]string{"app": "server0"}, 9090 }))
 	labels := func(labels string) ops {
 		return group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.AppLabels = map[string]map[string]string{"server": plan.Labels(labels)} }))
 	}
@@ -96,8 +96,8 @@ func TestLosses(t *testing.T) {
 		return out
 	}
 	closed := group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.Undeclared = v1.UndeclaredDeny }))
-	withoutMesh := service(func(s *v1.ServiceSpec) { s.ServiceMesh = "none" })
-	exposed := service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
+	withoutMesh := service(func(s *v1.ServiceSpec) { s.Mesh = v1.MeshNone })
+	exposed := service(func(s *v1.ServiceSpec) { s.Expose = &v1.Expose{Hosts: []string{"shop.example.com"}} })
 	const (
 		shops, pods = "on c0, c1: ", " the pods with app=server0 in shop"
 		open        = "anyone could call" + pods + ", which would lose authorization and mutual TLS"
@@ -125,14 +125,14 @@ func TestLosses(t *testing.T) {
 		"one more app label":     {byApp("app=server0"), labels("app=server0,release=a"), []string{shops + open}},
 		"one app label less":     {byApp("app=server0,release=a"), labels("app=server0"), nil},
 		"overridden labels":      {labels("app=server0"), labels("app=other"), nil},
-		"another port":           {nil, service(func(s *v1.ServiceSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
+		"another port":           {nil, service(func(s *v1.ServiceSpec) { s.Ports[0].Port, s.OpenPorts = 80, []int{9090} }), nil},
 		"another name":           {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
 		"authorization open": {
 			nil, service(func(s *v1.ServiceSpec) { s.Authorization = v1.AuthorizeOpen }),
 			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization"},
 		},
 		"no mutual TLS": {
-			nil, service(func(s *v1.ServiceSpec) { s.Management = &v1.Management{TLSType: v1.TLSNone} }),
+			nil, service(func(s *v1.ServiceSpec) { s.TLSMode = v1.TLSDisable }),
 			[]string{shops + "callers without mutual TLS could connect to" + pods + ", which would lose mutual TLS"},
 		},
 		"one of two services goes": {second, remove(fleettest.ServicePath(0, 1)), nil},
@@ -141,7 +141,7 @@ func TestLosses(t *testing.T) {
 			[]string{shops + "every workload in the mesh could call" + pods + ", which would lose authorization on port 8080"},
 		},
 		"a NetworkPolicy goes": {
-			withoutMesh, service(func(s *v1.ServiceSpec) { s.ServiceMesh, s.Labels = "none", map[string]string{"app": "other"} }),
+			withoutMesh, service(func(s *v1.ServiceSpec) { s.Mesh, s.Labels = v1.MeshNone, map[string]string{"app": "other"} }),
 			[]string{shops + "anyone could call" + pods + ", which would lose their NetworkPolicy"},
 		},
 		"sidecars replace a NetworkPolicy": {withoutMesh, put(in, fleettest.ServiceSpec(0)), nil},
@@ -187,7 +187,7 @@ func TestLosses(t *testing.T) {
 			[]string{shops + "workloads in namespace shop could impersonate client c and call" + pods},
 		},
 		"an exposed service loses its tokens": {service(func(s *v1.ServiceSpec) {
-			s.ExternalSupport, s.ExternalName, s.JWT = true, "shop.example.com", []v1.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+			s.Expose, s.JWT = &v1.Expose{Hosts: []string{"shop.example.com"}}, []v1.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 		}), exposed, []string{
 			shops + "callers outside the mesh could call" + pods + " without a token",
 			shops + "the jwt setting of service in0 would no longer validate the tokens of calls to" + pods,
@@ -196,11 +196,11 @@ func TestLosses(t *testing.T) {
 		"a gateway client replaces an exposure with cidrs": {
 			slices.Concat(exposed, caller(func(s *intent.ClientSpec) { s.CIDRs = []string{"198.51.100.0/24"} })),
 			slices.Concat(service(func(*v1.ServiceSpec) {}), put(client.Service()+"/clients/gateway", &intent.ClientSpec{IngressGateway: true, Namespaces: []string{}, CIDRs: []string{}})),
-			[]string{shops + "every address outside the mesh could call" + pods + " (set external.clientsOnly to restrict access to the clients' cidrs)"},
+			[]string{shops + "every address outside the mesh could call" + pods + " (set outsideCallers: cidrs to restrict access to the clients' cidrs)"},
 		},
 		"the last cidrs are pruned": {
 			slices.Concat(exposed, caller(func(s *intent.ClientSpec) { s.CIDRs = []string{"198.51.100.0/24"} })), slices.Concat(exposed, put(client, fleettest.ClientSpec())),
-			[]string{shops + "every address outside the mesh could call" + pods + " (set external.clientsOnly to restrict access to the clients' cidrs)"},
+			[]string{shops + "every address outside the mesh could call" + pods + " (set outsideCallers: cidrs to restrict access to the clients' cidrs)"},
 		},
 
 		"a raw DENY leaves": {
@@ -223,7 +223,7 @@ func TestLosses(t *testing.T) {
 		"a service overrules a raw policy": {
 			policy("PeerAuthentication", "shop", strict, "shop"),
 			put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) {
-				s.Management, s.Authorization = &v1.Management{TLSType: v1.TLSNone}, v1.AuthorizeOpen
+				s.TLSMode, s.Authorization = v1.TLSDisable, v1.AuthorizeOpen
 			})),
 			[]string{shops + "anyone could call the pods with app=server1 in shop, which would lose mutual TLS"},
 		},
@@ -414,9 +414,9 @@ func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 		spec.Authorization = one("authorization", "", v1.AuthorizeOpen, v1.AuthorizeAudit)
 		switch one("mesh", "", "", "plain", "none") {
 		case "plain":
-			spec.Management = &v1.Management{TLSType: v1.TLSNone}
+			spec.TLSMode = v1.TLSDisable
 		case "none":
-			spec.ServiceMesh, spec.Authorization = "none", ""
+			spec.Mesh, spec.Authorization = v1.MeshNone, ""
 		}
 		return fleettest.PutOp(t, in, spec)
 	case "client":

@@ -106,7 +106,7 @@ func (c *comparison) evaluateCallsAtRisk(ctx context.Context) (tooLarge sets.Set
 	for _, path := range c.units {
 		unit := c.before.state.Get(path)
 		existing.Insert(calleeOf(unit))
-		if unit != nil && path.Kind() == intent.KindService && unit.ServiceSpec().ExternalSupport {
+		if unit != nil && path.Kind() == intent.KindService && unit.ServiceSpec().IsExposed() {
 			atRisk.Insert(calleeOf(unit)) // a call from outside disappears instead of failing
 		}
 	}
@@ -222,7 +222,7 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 
 	if from.Kind == response.NodeOutside && len(successors) == 0 {
 		service := next.Get(c.before.calls[key].intent)
-		isExposed := service != nil && service.ServiceSpec().ExternalSupport
+		isExposed := service != nil && service.ServiceSpec().IsExposed()
 		if !isExposed || !next.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
 			return LostCall{}, false
 		}

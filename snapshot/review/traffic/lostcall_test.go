@@ -42,24 +42,24 @@ func TestLostCalls(t *testing.T) {
 		s.Gateways = append(s.Gateways, v1.Gateway{Name: "ingress", Role: v1.Ingress, Addresses: []string{"192.0.2.1"}})
 	}
 	scoped := service(func(s *v1.ServiceSpec) { s.Scope = v1.ScopeCluster })
-	exposed := slices.Concat(cluster(0, "dc", withIngress), service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" }))
+	exposed := slices.Concat(cluster(0, "dc", withIngress), service(func(s *v1.ServiceSpec) { s.Expose = &v1.Expose{Hosts: []string{"shop.example.com"}} }))
 	withTCPPort := func(s *v1.ClusterSpec) {
 		withIngress(s)
 		s.Gateways[1].TCPPorts = []v1.PortMapping{{Port: 5432, TargetPort: 5432}}
 	}
 	database := func(port int) ops { // another service of the same app
 		return put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *v1.ServiceSpec) {
-			s.Protocol, s.Port = "TCP", port
-			s.ExternalSupport, s.ExternalName = true, "db.example.com"
+			s.Ports[0].Protocol, s.Ports[0].Port = "TCP", port
+			s.Expose = &v1.Expose{Hosts: []string{"db.example.com"}}
 		}))
 	}
 	partner := put(fleettest.ServicePath(0, 1)+"/clients/partner", &intent.ClientSpec{App: "partner", CIDRs: []string{"198.51.100.0/24"}})
 	bothExposed := slices.Concat(cluster(0, "dc", withTCPPort), exposed[1:], database(5432), partner)
-	renamed := service(func(s *v1.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "www.example.com" })
+	renamed := service(func(s *v1.ServiceSpec) { s.Expose = &v1.Expose{Hosts: []string{"www.example.com"}} })
 	described := service(func(s *v1.ServiceSpec) { s.OpenPorts = []int{9090} }) // makes the guard evaluate the service
 	allowsNothing := slices.Concat(remove(client+"/rules/ap"), put(client, edited(fleettest.ClientSpec(), func(s *intent.ClientSpec) { s.Access = v1.AccessListed })))
 	bank := func(edit func(*v1.ExternalServiceSpec)) ops {
-		return put(in.Parent()+"/external-services/bank", edited(&v1.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}, edit))
+		return put(in.Parent()+"/external-services/bank", edited(&v1.ExternalServiceSpec{App: "client", Host: "bank.example.com", Port: 80, Protocol: "HTTP"}, edit))
 	}
 	otherProject := slices.Concat(put(intent.GroupPath("q", "g0"), tierGroup("other", "dc", "shop")),
 		put(client, edited(fleettest.ClientSpec(), func(s *intent.ClientSpec) { s.Group = &intent.GroupRef{Project: "q", Group: "g0"} })))
@@ -79,7 +79,7 @@ func TestLostCalls(t *testing.T) {
 		want          []string
 	}{
 		"a scope":                       {nil, scoped, []string{"on c1, c2: " + outOfScope}},
-		"a scope and another port":      {nil, service(func(s *v1.ServiceSpec) { s.Scope, s.Port = v1.ScopeCluster, 80 }), []string{"on c1, c2: " + outOfScope}},
+		"a scope and another port":      {nil, service(func(s *v1.ServiceSpec) { s.Scope, s.Ports[0].Port = v1.ScopeCluster, 80 }), []string{"on c1, c2: " + outOfScope}},
 		"a scope and a renamed intent":  {nil, slices.Concat(remove(in), put(in+"-2", scoped[0].Object.Spec), put(in+"-2/clients/c", fleettest.ClientSpec())), []string{"on c1, c2: " + outOfScope}},
 		"a caller leaves the region":    {service(func(s *v1.ServiceSpec) { s.Scope = v1.ScopeRegion }), cluster(2, "shop", func(s *v1.ClusterSpec) { s.Region = "r2" }), []string{"on c2: " + otherRegion}},
 		"a client in another project":   {otherProject, scoped, []string{"on c1, c2: " + strings.Replace(outOfScope, "from client", "from q/g0/client", 1)}},
@@ -95,7 +95,7 @@ func TestLostCalls(t *testing.T) {
 		"a raw policy refuses everyone": {nil, put(fleettest.IstioResourcePath(0, 0), rawPolicySpec("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{}]}`, "dc")), []string{"on c1, c2: " + fails + "the service allows no calls from this caller"}},
 		"the service turns ambient":     {nil, cluster(0, "dc", ambient), []string{"on c1, c2: " + needSidecars}},
 		"a caller turns ambient": {
-			bank(func(s *v1.ExternalServiceSpec) { s.TLS = &v1.ExternalServiceTLS{Mode: v1.TLSSimple} }), cluster(1, "shop", ambient),
+			bank(func(s *v1.ExternalServiceSpec) { s.TLS = &v1.ExternalServiceTLS{Mode: v1.OriginateSimple} }), cluster(1, "shop", ambient),
 			[]string{"on c1: " + needSidecars, "on c1: calls from client to bank.example.com would fail: ambient mode does not support tls or egressGateway for an external service, " +
 				"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"},
 		},
@@ -108,7 +108,7 @@ func TestLostCalls(t *testing.T) {
 		"a caller loses its gateway":     {nil, cluster(1, "shop", noGateway), nil},
 		"a caller's cluster is deleted":  {nil, remove(fleettest.ClusterPath(1)), nil},
 		"the client is placed nowhere":   {nil, place("dc", "none"), nil},
-		"another port and name":          {nil, service(func(s *v1.ServiceSpec) { s.Port, s.ServiceName = 80, "other" }), nil},
+		"another port and name":          {nil, service(func(s *v1.ServiceSpec) { s.Ports[0].Port, s.ServiceName = 80, "other" }), nil},
 		"the service is deleted":         {nil, remove(in), nil},
 		"an exposing cluster is deleted": {slices.Concat(exposed, cluster(3, "dc", withIngress)), remove(fleettest.ClusterPath(0)), nil},
 		"another external name":          {bothExposed, renamed, nil},

@@ -168,7 +168,7 @@ func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Pat
 		for _, port := range spec.AllPorts() {
 			listed = append(listed, port.PodPort())
 		}
-		if spec.TLSMode() == v1.TLSMutual && !spec.IsAudited() {
+		if spec.EffectiveTLSMode() == v1.TLSIstioMutual && !spec.IsAudited() {
 			closedTo = "callers without a sidecar"
 		}
 	}

@@ -71,16 +71,16 @@ func portsWithOwnMode(policies []object) (out []int) {
 	return out
 }
 
-// clientTLSMode returns the TLS mode of a planned call, as in [v1.Management]. r holds the caller's routes. Istio's
+// clientTLSMode returns the TLS mode of a planned call. r holds the caller's routes. Istio's
 // auto mTLS sends plain text to pods that refuse mutual TLS, and to all pods of a namespace that disables it.
 // See https://istio.io/latest/docs/ops/configuration/traffic-management/tls-configuration/#auto-mtls.
 func (s *graphBuilder) clientTLSMode(
 	r *plan.CallerRoutes,
-	planned string,
+	planned v1.TLSMode,
 	service *intent.Object,
 	from, to intent.Path,
 	port v1.ServicePort,
-) string {
+) v1.TLSMode {
 	isLocalCall := from == to && service != nil
 	usesAutoMTLS := isLocalCall && r != nil && r.UsesAutoMTLS()
 	if !usesAutoMTLS || !s.hasRawObjects() {
@@ -93,7 +93,7 @@ func (s *graphBuilder) clientTLSMode(
 	withoutSelector := slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return len(selectorOf(o)) > 0 })
 	ofNamespace, _ := tlsModeAt(withoutSelector, root, port.PodPort())
 	if !acceptsConnection(ofPods, true) || !acceptsConnection(ofNamespace, true) {
-		return v1.TLSNone
+		return v1.TLSDisable
 	}
 	return planned
 }

@@ -524,7 +524,7 @@ func (p *protection) outsideLosses(next *protection) (out []loss) {
 			continue
 		}
 		if before.limitsAddresses && !after.limitsAddresses {
-			out = append(out, loss{opening: "every address outside the mesh could call", closing: " (set external.clientsOnly to restrict access to the clients' cidrs)"})
+			out = append(out, loss{opening: "every address outside the mesh could call", closing: " (set outsideCallers: cidrs to restrict access to the clients' cidrs)"})
 		}
 		if before.needsToken && !after.needsToken {
 			out = append(out, loss{opening: "callers outside the mesh could call", closing: " without a token"})
@@ -541,7 +541,7 @@ func (p *protection) exposureAt(port int) (e exposure) {
 	for _, service := range p.services {
 		spec := service.ServiceSpec()
 		if slices.ContainsFunc(spec.AllPorts(), func(p v1.ServicePort) bool { return p.PodPort() == port }) {
-			e.isExposed = e.isExposed || spec.ExternalSupport
+			e.isExposed = e.isExposed || spec.IsExposed()
 			e.limitsAddresses = e.limitsAddresses || p.state.RestrictsAddresses(service)
 			e.needsToken = e.needsToken || spec.NeedsOutsideToken()
 			admitsGateway = admitsGateway || p.state.GatewayClient(service.Path) != nil

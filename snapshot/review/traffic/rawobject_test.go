@@ -53,7 +53,7 @@ func TestRawObjects(t *testing.T) {
 	open.Authorization = v1.AuthorizeOpen
 	openAtFirst := fleettest.PutOp(t, in, open)
 	tcp := fleettest.ServiceSpec(0)
-	tcp.Protocol = "TCP"
+	tcp.Ports[0].Protocol = "TCP"
 	rule := fleettest.PutOp(t, in+"/routes/r", &v1.RouteSpec{Timeout: "1s"})
 	var got strings.Builder
 	for _, test := range []struct {

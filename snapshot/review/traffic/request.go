@@ -210,7 +210,7 @@ func (q request) parameter(name string) (value string, isPresent bool) {
 // rewritten returns the requests that q can become after rule's rewrite. rule may be nil. The match block that
 // applies determines which part of the path is replaced.
 func (q request) rewritten(rule *v1.RouteSpec) (out []request) {
-	rewritesPath := rule != nil && rule.Rewrite != nil && rule.Rewrite.URI != ""
+	rewritesPath := rule != nil && rule.Rewrite != nil && rule.Rewrite.Path != ""
 	if !rewritesPath || q.path == "" {
 		return []request{q}
 	}
@@ -234,7 +234,7 @@ func (q request) rewritten(rule *v1.RouteSpec) (out []request) {
 		if applies == never {
 			continue
 		}
-		next.path = rule.Rewrite.URI
+		next.path = rule.Rewrite.Path
 		if m.Path.Prefix != "" {
 			next.path += q.path[len(m.Path.Prefix):]
 		}

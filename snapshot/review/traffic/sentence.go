@@ -266,10 +266,11 @@ func securityWords(w *response.Way) []string {
 	}
 	for _, r := range w.Routes {
 		for _, s := range r.Shares {
-			add(map[string]string{
-				v1.TLSMutual: "uses mutual TLS",
-				v1.TLSSimple: "uses TLS without a caller identity",
-				v1.TLSNone:   "is not encrypted by the mesh",
+			add(map[v1.TLSMode]string{
+				v1.TLSIstioMutual: "uses mutual TLS",
+				v1.TLSMutual:      "uses mutual TLS",
+				v1.TLSSimple:      "uses TLS without a caller identity",
+				v1.TLSDisable:     "is not encrypted by the mesh",
 			}[s.TLS])
 		}
 	}

@@ -127,7 +127,7 @@ func (c *serviceCalls) addGatewayClient(client *intent.Object, ports []v1.Servic
 					Caller:  plan.Caller{Client: client.Path, Namespace: g.Namespace, Labels: g.Selector},
 					account: g.ServiceAccount,
 				}
-				routes := directRoutes(cluster, r.Service.TLSMode())
+				routes := directRoutes(cluster, r.Service.EffectiveTLSMode())
 				way := c.newWay(r, routes, port, cluster, from.identityOn(c.state, cluster), from.Caller)
 				c.add(key, c.service.Path, port.Protocol, cluster, way)
 			}
@@ -137,7 +137,7 @@ func (c *serviceCalls) addGatewayClient(client *intent.Object, ports []v1.Servic
 }
 
 // directRoutes returns the routes of calls that go straight to the pods on cluster.
-func directRoutes(cluster intent.Path, tlsMode string) []plan.CallRoute {
+func directRoutes(cluster intent.Path, tlsMode v1.TLSMode) []plan.CallRoute {
 	return []plan.CallRoute{{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{cluster}}, TLSMode: tlsMode}}}}
 }
 
@@ -212,18 +212,18 @@ func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port v1.Servi
 // routesByName returns the pattern of a service's per-cluster names, and one route per TLS mode of the
 // instances.
 func routesByName(r *plan.CallerRoutes, from caller, cluster intent.Path) (host string, routes []plan.CallRoute) {
-	add := func(tlsMode string, servers ...intent.Path) {
+	add := func(tlsMode v1.TLSMode, servers ...intent.Path) {
 		routes = append(routes, plan.CallRoute{
 			Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{servers}, TLSMode: tlsMode}},
 		})
 	}
 	host, servers := r.NamedServers(from.Caller)
-	if own := slices.Index(servers, cluster); own >= 0 && r.Service.TLSMode() != v1.TLSMutual {
-		add(r.Service.TLSMode(), cluster)
+	if own := slices.Index(servers, cluster); own >= 0 && r.Service.EffectiveTLSMode() != v1.TLSIstioMutual {
+		add(r.Service.EffectiveTLSMode(), cluster)
 		servers = slices.Delete(servers, own, own+1)
 	}
 	if len(servers) > 0 {
-		add(v1.TLSMutual, servers...)
+		add(v1.TLSIstioMutual, servers...)
 	}
 	return host, routes
 }
@@ -277,7 +277,7 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 func (c *serviceCalls) wayFromAddresses(client *intent.Object, port v1.ServicePort) response.Way {
 	spec := client.ClientSpec()
 	isOutside := len(spec.CIDRs) > 0 && len(spec.Namespaces) == 0
-	usesPlaintext := spec.Plaintext || (isOutside && c.service.ServiceSpec().TLSMode() != v1.TLSMutual)
+	usesPlaintext := spec.Plaintext || (isOutside && c.service.ServiceSpec().EffectiveTLSMode() != v1.TLSIstioMutual)
 	if !usesPlaintext || len(c.servers) == 0 {
 		return response.Way{Problems: []string{"the calling app doesn't run on any cluster"}}
 	}
@@ -286,7 +286,7 @@ func (c *serviceCalls) wayFromAddresses(client *intent.Object, port v1.ServicePo
 
 // plaintextWay returns the way of calls without a proxy to the pods on a cluster.
 func (c *serviceCalls) plaintextWay(cluster intent.Path, port v1.ServicePort, client intent.Path) response.Way {
-	return c.newWay(c.from(cluster), directRoutes(cluster, v1.TLSNone), port, cluster, identity{}, plan.Caller{Client: client})
+	return c.newWay(c.from(cluster), directRoutes(cluster, v1.TLSDisable), port, cluster, identity{}, plan.Caller{Client: client})
 }
 
 // addIngress adds the calls that arrive at ingress gateways.

@@ -158,12 +158,12 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 		return s, nil
 	case s.isExternal():
 		spec := s.service.ExternalServiceSpec()
-		s.host = spec.ExternalServiceName
+		s.host = spec.Host
 		s.port = v1.ServicePort{Port: cmp.Or(q.Port, spec.Port), Protocol: spec.Protocol}
 		return s, nil
 	}
 	s.host = cmp.Or(q.Host, s.known.Host(s.service))
-	number := cmp.Or(q.Port, s.service.ServiceSpec().Port)
+	number := cmp.Or(q.Port, s.service.ServiceSpec().Ports[0].Port)
 	var others []string
 	for _, part := range append([]*intent.Object{s.service}, s.known.IntentsOfService(s.service)...) {
 		if !in.canAskAbout(s.known, part.Path, q) {

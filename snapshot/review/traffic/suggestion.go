@@ -167,7 +167,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		rule.Methods = []string{q.method}
 		rule.Paths = []string{q.path}
 	}
-	if len(spec.Ports) > 0 {
+	if len(spec.Ports) > 1 {
 		rule.Ports = []int{t.port.Port}
 	}
 	pointName := ruleName(st, client, rule)
@@ -233,7 +233,7 @@ func (s *subject) newClient() *intent.ClientSpec {
 // gateway and TLS settings as existing calls. If the settings include credentials, newExternalService returns nil
 // instead of copying them.
 func (t *trace) newExternalService() []*intent.Object {
-	spec := v1.ExternalServiceSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
+	spec := v1.ExternalServiceSpec{Host: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
 	others := t.externalServicesIn(t.known)
 	if t.service != nil && t.service.ExternalServiceSpec().Port == t.port.Port {
 		others = append(others, t.service)
@@ -255,7 +255,7 @@ func (t *trace) newExternalService() []*intent.Object {
 	}
 	spec.App = t.app.name
 	return []*intent.Object{
-		newObject(t.known, t.app.group, intent.KindExternalService, strings.TrimPrefix(spec.ExternalServiceName, "*."), &spec),
+		newObject(t.known, t.app.group, intent.KindExternalService, strings.TrimPrefix(spec.Host, "*."), &spec),
 	}
 }
 

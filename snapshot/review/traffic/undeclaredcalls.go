@@ -53,7 +53,7 @@ func (c *serviceCalls) addOthers(ports []v1.ServicePort) {
 func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort, mayAdmitAny bool) {
 	var clients []plan.Client
 	var whole []string
-	isMutual := c.service.ServiceSpec().TLSMode() == v1.TLSMutual
+	isMutual := c.service.ServiceSpec().EffectiveTLSMode() == v1.TLSIstioMutual
 	for o := range c.state.List(intent.KindClient, c.service.Path) {
 		if client := plan.NewClient(c.state, o); client.ServiceAccount == "" {
 			whole = append(whole, client.Namespaces...)
@@ -83,7 +83,7 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort, mayAdmi
 // gatewayNamespaces returns the namespaces that the service's policies may admit as a whole on any of its clusters,
 // because they contain an ingress gateway. The result must not be modified.
 func (c *serviceCalls) gatewayNamespaces() sets.Set[string] {
-	admitsGateways := c.service.ServiceSpec().ExternalSupport || c.state.GatewayClient(c.service.Path) != nil
+	admitsGateways := c.service.ServiceSpec().IsExposed() || c.state.GatewayClient(c.service.Path) != nil
 	if !admitsGateways || !intent.RestrictsCallers(c.service) {
 		return nil
 	}

@@ -12,7 +12,7 @@ spec: {namespace: shared}
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: payments, project: shop, group: prod}
-spec: {app: frontend, labels: {app: frontend}, externalServiceName: payments.example, port: 443}
+spec: {app: frontend, labels: {app: frontend}, host: payments.example, port: 443}
 ---
 apiVersion: meshwright.io/v1
 kind: IstioResource

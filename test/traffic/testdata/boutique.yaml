@@ -30,8 +30,7 @@ spec:
   port: 80
   protocol: HTTP
   targetPort: 8080
-  externalSupport: true
-  externalName: boutique.example.com
+  expose: {hosts: [boutique.example.com]}
   clients: [loadgenerator]
 ---
 apiVersion: meshwright.io/v1
@@ -119,29 +118,29 @@ spec: {port: 6379, protocol: TCP, clients: [cartservice]}
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: login-80, project: boutique, group: prod}
-spec: {app: currencyservice, externalServiceName: login.example.com, port: 80, resolution: NONE}
+spec: {app: currencyservice, host: login.example.com, port: 80, resolution: NONE}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: login-443, project: boutique, group: prod}
-spec: {app: currencyservice, externalServiceName: login.example.com, port: 443, resolution: NONE}
+spec: {app: currencyservice, host: login.example.com, port: 443, resolution: NONE}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: apis-80, project: boutique, group: prod}
-spec: {app: currencyservice, externalServiceName: '*.apis.example.com', port: 80, resolution: NONE}
+spec: {app: currencyservice, host: '*.apis.example.com', port: 80, resolution: NONE}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: apis-443, project: boutique, group: prod}
-spec: {app: currencyservice, externalServiceName: '*.apis.example.com', port: 443, resolution: NONE}
+spec: {app: currencyservice, host: '*.apis.example.com', port: 443, resolution: NONE}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: meta-80, project: boutique, group: prod}
-spec: {app: currencyservice, externalServiceName: metadata.example.com, port: 80, resolution: NONE}
+spec: {app: currencyservice, host: metadata.example.com, port: 80, resolution: NONE}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: meta-443, project: boutique, group: prod}
-spec: {app: currencyservice, externalServiceName: metadata.example.com, port: 443, resolution: NONE}
+spec: {app: currencyservice, host: metadata.example.com, port: 443, resolution: NONE}

@@ -47,7 +47,7 @@ function collapsedItem(summary, changes) {
  */
 function isEnrollment(write) {
   const isAgentChange = ({ path }) => ['Agent', 'JoinRequest'].includes(describePath(path).kind);
-  const isPrerequisite = ({ path, effect }) => effect === 'created' && ['Cluster', 'AgentAuthority'].includes(describePath(path).kind);
+  const isPrerequisite = ({ path, effect }) => effect === 'created' && ['Cluster', 'AgentCA'].includes(describePath(path).kind);
   return write.some(isAgentChange) && write.every((change) => isAgentChange(change) || isPrerequisite(change));
 }
 

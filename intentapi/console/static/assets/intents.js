@@ -29,7 +29,7 @@ const kinds = [
   { kind: 'Rollout', noun: 'rollout', template: 'rollouts/*', isCounted: true },
   { kind: 'Generator', noun: 'generator', template: 'generators/*', isCounted: true },
   { kind: 'GeneratorResult', noun: 'generator result for', template: 'generators/*/cluster-providers/*/clusters/*' },
-  { kind: 'AgentAuthority', noun: 'agent CA', template: 'agent-authority' },
+  { kind: 'AgentCA', noun: 'agent CA', template: 'agent-ca' },
   { kind: 'MeshCA', noun: 'mesh CA', template: 'mesh-ca' },
 ].map((entry) => ({ ...entry, pattern: new RegExp(`^/v2/${entry.template.replaceAll('*', '([^/]+)')}$`) }));
 

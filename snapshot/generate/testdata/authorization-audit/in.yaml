@@ -22,8 +22,7 @@ spec:
   protocol: HTTP
   authorization: audit
   openPorts: [9090]
-  externalSupport: true
-  externalName: cart.example.com
+  expose: {hosts: [cart.example.com]}
   clients:
   - {name: web, labels: {app: web}, allow: [GET /items/*]}
   - {name: ops, app: web, labels: {app: ops}, serviceAccount: ops, deny: [DELETE *]}
@@ -51,4 +50,4 @@ spec:
   targetPort: 80
   protocol: HTTP
   authorization: audit
-  management: {sidecarProxy: "no"}
+  mesh: no-proxy

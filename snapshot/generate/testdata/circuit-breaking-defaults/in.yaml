@@ -20,5 +20,5 @@ metadata: {name: db, project: shop, group: prod}
 spec:
   port: 5432
   protocol: MYSQL
-  trafficPolicy: {loadBalancing: {type: LEAST_CONN, warmupSeconds: 30}, circuitBreaking: {http2MaxRequests: 4}}
+  trafficPolicy: {loadBalancing: {type: LEAST_REQUEST, warmup: 30s}, circuitBreaking: {http2MaxRequests: 4}}
   clients: [web]

@@ -20,9 +20,8 @@ spec:
   port: 80
   targetPort: 80
   protocol: HTTP
-  externalSupport: true
-  externalName: cart.example.com
-  external: {clientsOnly: true}
+  expose: {hosts: [cart.example.com]}
+  outsideCallers: cidrs
   clients:
   - {name: nothing, app: web, labels: {app: nothing}, serviceAccount: nothing, allow: []}
   - name: everything

@@ -19,7 +19,7 @@ spec:
   labels: {app: plain}
   port: 80
   protocol: HTTP
-  management: {tlsType: NONE}
+  tlsMode: DISABLE
   clients: [{name: legacy, app: vm, labels: {app: vm}, cidrs: [10.1.0.0/16]}]
 ---
 apiVersion: meshwright.io/v1

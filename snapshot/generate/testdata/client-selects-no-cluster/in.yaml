@@ -28,4 +28,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
-spec: {app: web, externalServiceName: api.example.com, port: 443, protocol: TLS}
+spec: {app: web, host: api.example.com, port: 443, protocol: TLS}

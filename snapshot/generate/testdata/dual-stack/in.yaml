@@ -26,7 +26,7 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 9080
-  protocol: HTTP
-  ports: [{name: raw, port: 7000, protocol: TCP}]
+  ports:
+  - {port: 9080, protocol: HTTP}
+  - {name: raw, port: 7000, protocol: TCP}
   clients: [web]

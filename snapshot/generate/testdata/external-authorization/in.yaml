@@ -14,9 +14,8 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: prod}
 spec:
-  port: 80
-  protocol: HTTP
-  targetPort: 8080
-  ports: [{port: 81, protocol: HTTP}, {port: 5432, protocol: TCP}]
-  externalSupport: true
-  externalName: web.example.com
+  ports:
+  - {port: 80, protocol: HTTP, targetPort: 8080}
+  - {port: 81, protocol: HTTP}
+  - {port: 5432, protocol: TCP}
+  expose: {hosts: [web.example.com]}

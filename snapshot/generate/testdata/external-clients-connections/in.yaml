@@ -22,8 +22,7 @@ spec:
   labels: {app: db}
   port: 5432
   protocol: TCP
-  externalSupport: true
-  externalName: db.example.com
+  expose: {hosts: [db.example.com]}
   clients:
   - {name: office, labels: {app: office}, cidrs: [203.0.113.0/24]}
   - {name: guests, labels: {app: guests}, cidrs: [203.0.113.128/25], deny: ["* *"]}
@@ -36,8 +35,7 @@ spec:
   labels: {app: vault}
   port: 8443
   protocol: TLS
-  externalSupport: true
-  externalName: vault.example.com
+  expose: {hosts: [vault.example.com]}
   clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24]}]
 ---
 apiVersion: meshwright.io/v1
@@ -48,6 +46,5 @@ spec:
   labels: {app: cache}
   port: 6379
   protocol: REDIS
-  externalSupport: true
-  externalName: cache.example.com
+  expose: {hosts: [cache.example.com]}
   clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24]}]

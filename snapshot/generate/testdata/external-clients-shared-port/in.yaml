@@ -19,11 +19,10 @@ spec:
   app: web
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: api.example.com
+  expose: {hosts: [api.example.com]}
   clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24]}]
 ---
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: api-public, project: shop, group: prod}
-spec: {app: web, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: public.example.com}
+spec: {app: web, serviceName: api, port: 8080, protocol: HTTP, expose: {hosts: [public.example.com]}}

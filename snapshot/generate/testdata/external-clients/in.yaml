@@ -20,8 +20,7 @@ spec:
   labels: {app: api}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: api.example.com
+  expose: {hosts: [api.example.com]}
   clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24], deny: ["* /admin"]}]
 ---
 apiVersion: meshwright.io/v1
@@ -32,8 +31,7 @@ spec:
   labels: {app: orders}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: orders.example.com
+  expose: {hosts: [orders.example.com]}
   jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]
   clients:
   - name: public
@@ -49,7 +47,6 @@ spec:
   labels: {app: legacy}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: legacy.example.com
-  management: {sidecarProxy: "no"}
+  expose: {hosts: [legacy.example.com]}
+  mesh: no-proxy
   clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24]}]

@@ -16,6 +16,6 @@ metadata: {name: web, project: shop, group: prod}
 spec:
   port: 80
   protocol: HTTP
-  externalSupport: true
-  externalName: web.example.com
-  external: {externalCerts: {credentialName: web-cert}}
+  expose:
+    hosts: [web.example.com]
+    tls: {credentialName: web-cert}

@@ -21,9 +21,11 @@ spec:
   labels: {app: api}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: www.example.com
-  external: {pathPrefix: /api, httpsRedirect: true, externalCerts: {credentialName: star}}
+  expose:
+    hosts: [www.example.com]
+    tls: {credentialName: star}
+    pathPrefix: /api
+    httpsRedirect: true
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -33,9 +35,10 @@ spec:
   labels: {app: pages}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: www.example.com
-  external: {httpsRedirect: true, externalCerts: {credentialName: star}}
+  expose:
+    hosts: [www.example.com]
+    tls: {credentialName: star}
+    httpsRedirect: true
   routes: [{name: beta, match: [{headers: {x-beta: {exact: "yes"}}}], headers: {request: {set: {x-tier: beta}}}}]
 ---
 apiVersion: meshwright.io/v1
@@ -46,13 +49,12 @@ spec:
   labels: {app: stores}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: "*.stores.example.com"
+  expose: {hosts: ["*.stores.example.com"]}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: help, project: shop, group: prod}
-spec: {app: web, labels: {app: help}, port: 8080, protocol: HTTP, externalSupport: true, externalName: help.example.com}
+spec: {app: web, labels: {app: help}, port: 8080, protocol: HTTP, expose: {hosts: [help.example.com]}}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -62,7 +64,7 @@ spec:
   labels: {app: search}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: help.example.com
-  external: {pathPrefix: /search}
+  expose:
+    hosts: [help.example.com]
+    pathPrefix: /search
   routes: [{name: retry, retries: {attempts: 2}}]

@@ -26,8 +26,7 @@ metadata: {name: web, project: shop, group: prod}
 spec:
   port: 9090
   protocol: GRPC
-  externalSupport: true
-  externalName: web.example.com
+  expose: {hosts: [web.example.com]}
   routes:
   - name: checkout
     priority: 20

@@ -31,15 +31,14 @@ metadata: {name: web, project: shop, group: prod}
 spec:
   port: 80
   protocol: HTTP
-  externalSupport: true
-  externalName: web.example.com
+  expose: {hosts: [web.example.com]}
   clients: [{name: cart, labels: {app: cart}}]
   routes:
-  - {name: for-cart, priority: 90, match: [{clients: [cart]}], retries: {attempts: 2, "on": 5xx}}
+  - {name: for-cart, priority: 90, match: [{clients: [cart]}], retries: {attempts: 2, retryOn: 5xx}}
   - name: moved
     priority: 80
     match: [{path: {exact: /old}}, {path: {exact: /older}}]
-    redirect: {uri: /new, status: 302}
+    redirect: {path: /new, status: 302}
   - name: login
     priority: 70
     match: [{path: {exact: /login}, methods: [POST, PUT]}]
@@ -47,7 +46,7 @@ spec:
   - name: health
     priority: 60
     match: [{path: {exact: /health}}]
-    rewrite: {uri: /internal/health, authority: health.example.com}
+    rewrite: {path: /internal/health, authority: health.example.com}
     timeout: 1.5s
   - {name: writes, priority: 50, match: [{methods: [POST]}], mirror: {service: copy, percent: 10}, timeout: 2m30s}
   - name: beta

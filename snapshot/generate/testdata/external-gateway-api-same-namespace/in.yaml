@@ -14,4 +14,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: prod}
-spec: {port: 80, protocol: HTTP, externalSupport: true, externalName: web.example.com}
+spec: {port: 80, protocol: HTTP, expose: {hosts: [web.example.com]}}

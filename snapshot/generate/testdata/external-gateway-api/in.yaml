@@ -29,8 +29,8 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: prod}
 spec:
-  port: 80
-  protocol: HTTP
-  ports: [{port: 5432, protocol: TCP}, {port: 8443, protocol: TLS}]
-  externalSupport: true
-  externalName: web.example.com
+  ports:
+  - {port: 80, protocol: HTTP}
+  - {port: 5432, protocol: TCP}
+  - {port: 8443, protocol: TLS}
+  expose: {hosts: [web.example.com]}

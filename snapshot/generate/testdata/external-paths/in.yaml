@@ -28,9 +28,11 @@ spec:
   labels: {app: api}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: www.example.com
-  external: {pathPrefix: /api, httpsRedirect: true, externalCerts: {credentialName: star}}
+  expose:
+    hosts: [www.example.com]
+    tls: {credentialName: star}
+    pathPrefix: /api
+    httpsRedirect: true
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -40,9 +42,10 @@ spec:
   labels: {app: pages}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: www.example.com
-  external: {httpsRedirect: true, externalCerts: {credentialName: star}}
+  expose:
+    hosts: [www.example.com]
+    tls: {credentialName: star}
+    httpsRedirect: true
   routes: [{name: beta, match: [{headers: {x-beta: {exact: "yes"}}}], headers: {request: {set: {x-tier: beta}}}}]
 ---
 apiVersion: meshwright.io/v1
@@ -51,6 +54,8 @@ metadata: {name: cart, project: shop, group: prod}
 spec:
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: www.example.com
-  external: {pathPrefix: /api/cart, httpsRedirect: true, externalCerts: {credentialName: star}}
+  expose:
+    hosts: [www.example.com]
+    tls: {credentialName: star}
+    pathPrefix: /api/cart
+    httpsRedirect: true

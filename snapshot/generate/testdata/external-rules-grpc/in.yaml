@@ -16,9 +16,9 @@ metadata: {name: web, project: shop, group: prod}
 spec:
   port: 9090
   protocol: GRPC
-  externalSupport: true
-  externalName: web.example.com
-  external: {externalCerts: {credentialName: web-cert}}
+  expose:
+    hosts: [web.example.com]
+    tls: {credentialName: web-cert}
   routes:
   - name: canary
     split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]

@@ -16,8 +16,7 @@ metadata: {name: web, project: shop, group: prod}
 spec:
   port: 8443
   protocol: TLS
-  externalSupport: true
-  externalName: web.example.com
+  expose: {hosts: [web.example.com]}
   routes:
   - name: canary
     split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]

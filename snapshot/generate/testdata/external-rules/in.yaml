@@ -17,12 +17,11 @@ metadata: {name: web, project: shop, group: prod}
 spec:
   port: 80
   protocol: HTTP
-  externalSupport: true
-  externalName: web.example.com
+  expose: {hosts: [web.example.com]}
   clients: [{name: cart, labels: {app: cart}}]
   routes:
   - {name: for-cart, priority: 20, match: [{clients: [cart]}], timeout: 1s}
-  - {name: old, priority: 10, match: [{path: {prefix: /old}}], redirect: {uri: /new, status: 301}}
+  - {name: old, priority: 10, match: [{path: {prefix: /old}}], redirect: {path: /new, status: 301}}
   - name: canary
     split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]
-    retries: {attempts: 2, "on": 5xx}
+    retries: {attempts: 2, retryOn: 5xx}

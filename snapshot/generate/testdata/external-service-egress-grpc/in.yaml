@@ -16,7 +16,7 @@ metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
   labels: {app: cart}
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 8080
   protocol: GRPC
   egressGateway: true

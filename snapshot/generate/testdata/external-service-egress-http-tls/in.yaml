@@ -14,7 +14,7 @@ kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 80
   protocol: HTTP
   tls:

@@ -12,4 +12,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
-spec: {app: cart, externalServiceName: api.example.com, port: 443, protocol: TLS, egressGateway: true}
+spec: {app: cart, host: api.example.com, port: 443, protocol: TLS, egressGateway: true}

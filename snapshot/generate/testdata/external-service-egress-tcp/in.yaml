@@ -16,7 +16,7 @@ metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
   labels: {app: cart}
-  externalServiceName: db.example.com
+  host: db.example.com
   port: 5432
   resolution: STATIC
   endpoints: [192.0.2.1]

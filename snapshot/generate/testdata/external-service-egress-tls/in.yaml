@@ -18,7 +18,7 @@ metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
   labels: {app: cart}
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 443
   protocol: TLS
   egressGateway: true

@@ -17,7 +17,7 @@ metadata: {name: bank-pay, project: shop, group: prod}
 spec:
   app: pay
   labels: {app: pay}
-  externalServiceName: bank.example.com
+  host: bank.example.com
   port: 80
   protocol: HTTP
   egressGateway: true
@@ -29,7 +29,7 @@ metadata: {name: bank-web, project: shop, group: prod}
 spec:
   app: web
   labels: {app: web}
-  externalServiceName: bank.example.com
+  host: bank.example.com
   port: 80
   protocol: HTTP
   egressGateway: true
@@ -38,4 +38,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: db, project: shop, group: prod}
-spec: {app: pay, externalServiceName: db.example.com, port: 5432, egressGateway: true}
+spec: {app: pay, host: db.example.com, port: 5432, egressGateway: true}

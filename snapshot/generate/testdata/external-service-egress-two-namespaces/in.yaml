@@ -13,12 +13,12 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: api, project: shop, group: prod}
-spec: {app: cart, externalServiceName: api.example.com, port: 80, protocol: HTTP, egressGateway: true}
+spec: {app: cart, host: api.example.com, port: 80, protocol: HTTP, egressGateway: true}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: api-tls, project: shop, group: prod}
-spec: {app: cart, externalServiceName: api.example.com, port: 443, protocol: HTTP, tls: {}, egressGateway: true}
+spec: {app: cart, host: api.example.com, port: 443, protocol: HTTP, tls: {}, egressGateway: true}
 ---
 apiVersion: meshwright.io/v1
 kind: Group
@@ -33,7 +33,7 @@ kind: ExternalService
 metadata: {name: api, project: shop, group: other}
 spec:
   app: cart
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 80
   protocol: HTTP
   tls: {mode: MUTUAL, credentialName: bank-client}

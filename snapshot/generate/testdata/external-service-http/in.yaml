@@ -11,4 +11,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
-spec: {app: cart, externalServiceName: api.example.com, port: 80, protocol: HTTP}
+spec: {app: cart, host: api.example.com, port: 80, protocol: HTTP}

@@ -11,4 +11,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
-spec: {app: cart, externalServiceName: "*.example.com", port: 443, protocol: TLS, resolution: NONE}
+spec: {app: cart, host: "*.example.com", port: 443, protocol: TLS, resolution: NONE}

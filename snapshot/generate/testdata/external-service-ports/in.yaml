@@ -15,17 +15,17 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: a, project: shop, group: prod}
-spec: {app: cart, externalServiceName: api.example.com, port: 80, protocol: HTTP}
+spec: {app: cart, host: api.example.com, port: 80, protocol: HTTP}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: b, project: shop, group: prod}
-spec: {app: cart, externalServiceName: api.example.com, port: 443, protocol: TLS}
+spec: {app: cart, host: api.example.com, port: 443, protocol: TLS}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: c, project: shop, group: prod}
-spec: {app: cart, externalServiceName: api.example.com, port: 8443, protocol: HTTP, tls: {}}
+spec: {app: cart, host: api.example.com, port: 8443, protocol: HTTP, tls: {}}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
@@ -33,7 +33,7 @@ metadata: {name: d, project: shop, group: prod}
 spec:
   app: cart
   labels: {app: cart}
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 9443
   protocol: HTTP
   tls: {mode: MUTUAL, credentialName: api-client}
@@ -47,4 +47,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: a, project: shop, group: more}
-spec: {app: cart, externalServiceName: api.example.com, port: 80, protocol: HTTP}
+spec: {app: cart, host: api.example.com, port: 80, protocol: HTTP}

@@ -13,7 +13,7 @@ kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
-  externalServiceName: db.example.com
+  host: db.example.com
   port: 3306
   protocol: MYSQL
   resolution: STATIC

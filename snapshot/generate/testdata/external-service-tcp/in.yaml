@@ -11,4 +11,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
-spec: {app: cart, externalServiceName: db.example.com, port: 5432}
+spec: {app: cart, host: db.example.com, port: 5432}

@@ -12,9 +12,9 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: job, project: shop, group: prod}
-spec: {app: job, externalServiceName: rates.example.com, port: 80, protocol: HTTP}
+spec: {app: job, host: rates.example.com, port: 80, protocol: HTTP}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: web, project: shop, group: prod}
-spec: {app: web, externalServiceName: rates.example.com, port: 80, protocol: HTTP, tls: {mode: NONE}}
+spec: {app: web, host: rates.example.com, port: 80, protocol: HTTP, tls: {mode: NONE}}

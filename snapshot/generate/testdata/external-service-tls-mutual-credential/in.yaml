@@ -14,7 +14,7 @@ metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
   labels: {app: cart}
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 443
   protocol: HTTP
   tls: {mode: MUTUAL, credentialName: api-client}

@@ -14,7 +14,7 @@ metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
   labels: {app.kubernetes.io/name: cart}
-  externalServiceName: db.example.com
+  host: db.example.com
   port: 5432
   tls:
     mode: MUTUAL

@@ -13,7 +13,7 @@ kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 443
   protocol: HTTP
   tls: {mode: SIMPLE, sni: www.example.com}

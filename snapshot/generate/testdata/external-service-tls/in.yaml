@@ -13,7 +13,7 @@ kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
 spec:
   app: cart
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 8443
   protocol: TLS
   endpoints: [eu.example.com, us.example.com]

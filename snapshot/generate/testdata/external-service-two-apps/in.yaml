@@ -12,17 +12,17 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: maps-pay, project: shop, group: prod}
-spec: {app: pay, externalServiceName: maps.example.com, port: 443, protocol: TLS}
+spec: {app: pay, host: maps.example.com, port: 443, protocol: TLS}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: maps-web, project: shop, group: prod}
-spec: {app: web, externalServiceName: maps.example.com, port: 443, protocol: TLS}
+spec: {app: web, host: maps.example.com, port: 443, protocol: TLS}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: bank-guest, project: shop, group: prod}
-spec: {app: web, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {}}
+spec: {app: web, host: bank.example.com, port: 80, protocol: HTTP, tls: {}}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
@@ -30,7 +30,7 @@ metadata: {name: bank-pay, project: shop, group: prod}
 spec:
   app: pay
   labels: {app: pay}
-  externalServiceName: bank.example.com
+  host: bank.example.com
   port: 80
   protocol: HTTP
   tls: {mode: MUTUAL, credentialName: pay}
@@ -38,9 +38,9 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: db1, project: shop, group: prod}
-spec: {app: pay, externalServiceName: db1.example.com, port: 5432}
+spec: {app: pay, host: db1.example.com, port: 5432}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: db2, project: shop, group: prod}
-spec: {app: pay, externalServiceName: db2.example.com, port: 5432}
+spec: {app: pay, host: db2.example.com, port: 5432}

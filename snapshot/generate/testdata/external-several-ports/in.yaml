@@ -14,12 +14,10 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: prod}
 spec:
-  port: 9090
-  protocol: GRPC
   ports:
+  - {port: 9090, protocol: GRPC}
   - {port: 8080, protocol: HTTP}
   - {port: 3306, protocol: MYSQL}
   - {port: 8443, protocol: TLS}
   - {port: 27017, protocol: MONGO}
-  externalSupport: true
-  externalName: web.example.com
+  expose: {hosts: [web.example.com]}

@@ -13,4 +13,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: prod}
-spec: {port: 5432, protocol: TCP, externalSupport: true, externalName: web.example.com}
+spec: {port: 5432, protocol: TCP, expose: {hosts: [web.example.com]}}

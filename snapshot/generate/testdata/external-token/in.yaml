@@ -18,6 +18,5 @@ spec:
   app: web
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: api.example.com
+  expose: {hosts: [api.example.com]}
   jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]

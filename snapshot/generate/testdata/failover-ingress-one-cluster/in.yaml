@@ -36,6 +36,5 @@ spec:
   port: 80
   protocol: HTTP
   targetPort: 8080
-  externalSupport: true
-  externalName: cart.example.com
+  expose: {hosts: [cart.example.com]}
   jwt: [{issuer: "https://id.example.com", jwksUri: "https://id.example.com/keys"}]

@@ -39,8 +39,7 @@ spec:
   protocol: HTTP
   scope: fleet
   targetPort: 8080
-  externalSupport: true
-  externalName: cart.example.com
+  expose: {hosts: [cart.example.com]}
   clients: [web]
   routes:
   - name: canary

@@ -51,6 +51,5 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: www.shop.example
+  expose: {hosts: [www.shop.example]}
   trafficPolicy: {locality: {mode: local-first}}

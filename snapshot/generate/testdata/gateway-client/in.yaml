@@ -35,7 +35,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  management: {sidecarProxy: "no"}
+  mesh: no-proxy
   clients: [{name: gateway, ingressGateway: true}]
 ---
 apiVersion: meshwright.io/v1
@@ -46,9 +46,8 @@ spec:
   labels: {app: api}
   port: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: api.example.com
-  external: {clientsOnly: true}
+  expose: {hosts: [api.example.com]}
+  outsideCallers: cidrs
 ---
 apiVersion: meshwright.io/v1
 kind: Service

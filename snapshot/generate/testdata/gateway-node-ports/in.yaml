@@ -27,11 +27,10 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: prod}
 spec:
-  port: 80
-  protocol: HTTP
-  ports: [{name: tls, port: 8443, protocol: TLS}]
-  externalSupport: true
-  externalName: web.example.com
+  ports:
+  - {port: 80, protocol: HTTP}
+  - {name: tls, port: 8443, protocol: TLS}
+  expose: {hosts: [web.example.com]}
   clients: [web]
 ---
 apiVersion: meshwright.io/v1

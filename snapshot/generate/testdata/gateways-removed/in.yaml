@@ -25,7 +25,7 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: prod}
-spec: {labels: {app: web}, port: 80, protocol: HTTP, externalSupport: true, externalName: web.example.com}
+spec: {labels: {app: web}, port: 80, protocol: HTTP, expose: {hosts: [web.example.com]}}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -34,7 +34,7 @@ spec:
   app: web
   labels: {app: db}
   port: 5432
-  serviceMesh: none
+  mesh: none
   clients: [{name: batch, cidrs: [192.0.2.0/24]}]
 ---
 apiVersion: meshwright.io/v1
@@ -42,7 +42,7 @@ kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
 spec:
   app: web
-  externalServiceName: api.example.com
+  host: api.example.com
   port: 80
   protocol: HTTP
   tls: {mode: SIMPLE}

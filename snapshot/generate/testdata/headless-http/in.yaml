@@ -25,11 +25,10 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 9080
-  protocol: HTTP
+  ports:
+  - {port: 9080, protocol: HTTP, targetPort: 8080}
+  - {name: peer, port: 7000, protocol: TCP}
   scope: fleet
-  targetPort: 8080
-  ports: [{name: peer, port: 7000, protocol: TCP}]
   headless: true
   trafficPolicy: {loadBalancing: {type: LEAST_REQUEST}}
   clients: [web]

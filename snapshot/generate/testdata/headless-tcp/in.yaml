@@ -25,10 +25,9 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 9080
-  protocol: TCP
-  targetPort: 8080
-  ports: [{name: peer, port: 7000, protocol: TCP}]
+  ports:
+  - {port: 9080, protocol: TCP, targetPort: 8080}
+  - {name: peer, port: 7000, protocol: TCP}
   headless: true
   trafficPolicy: {locality: {mode: weighted, weights: {edge/a: 20, edge/b: 80}}}
   clients: [web]

@@ -31,7 +31,8 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 80
-  protocol: HTTP
-  ports: [{name: grpc, port: 9090, protocol: GRPC}, {name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}]
+  ports:
+  - {port: 80, protocol: HTTP}
+  - {name: grpc, port: 9090, protocol: GRPC}
+  - {name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}
   clients: [{name: web, allow: [GET /reviews/*, {ports: [9000]}], deny: ["* /admin/*"]}]

@@ -27,7 +27,7 @@ kind: Service
 metadata: {name: db, project: shop, group: prod}
 spec:
   port: 5432
-  serviceMesh: none
+  mesh: none
   clients: [{name: web, cidrs: [198.51.100.0/24]}]
 ---
 apiVersion: meshwright.io/v1

@@ -26,5 +26,5 @@ kind: Service
 metadata: {name: db, project: shop, group: prod}
 spec:
   port: 5432
-  serviceMesh: none
+  mesh: none
   clients: [web]

@@ -41,6 +41,6 @@ kind: Service
 metadata: {name: db, project: shop, group: prod}
 spec:
   port: 5432
-  serviceMesh: none
+  mesh: none
   headless: true
   clients: [{name: web, cidrs: [198.51.100.0/24]}]

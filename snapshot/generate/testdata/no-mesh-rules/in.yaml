@@ -19,11 +19,11 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: shop, project: shop, group: prod}
 spec:
-  port: 80
-  protocol: HTTP
-  targetPort: 8080
-  ports: [{name: admin, port: 81, protocol: HTTP}, {name: metrics, port: 82, protocol: HTTP}]
-  serviceMesh: none
+  ports:
+  - {port: 80, protocol: HTTP, targetPort: 8080}
+  - {name: admin, port: 81, protocol: HTTP}
+  - {name: metrics, port: 82, protocol: HTTP}
+  mesh: none
   clients:
   - {name: admin, allow: ["* *"]}
   - {name: blind, allow: [{name: pages, methods: [GET], paths: [/pages/*]}]}

@@ -12,7 +12,7 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: quiet, project: shop, group: prod}
-spec: {app: dns, port: 7000, serviceMesh: none}
+spec: {app: dns, port: 7000, mesh: none}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -31,5 +31,5 @@ spec:
   port: 53
   targetPort: 5353
   protocol: UDP
-  serviceMesh: none
+  mesh: none
   clients: [web]

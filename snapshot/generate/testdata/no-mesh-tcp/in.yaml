@@ -26,7 +26,7 @@ metadata: {name: db, project: shop, group: prod}
 spec:
   port: 5432
   targetPort: 15432
-  serviceMesh: none
+  mesh: none
   clients:
   - batch
   - {name: web, cidrs: [198.51.100.0/24, "2001:db8:b::/48"]}

@@ -20,10 +20,9 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: dns, project: shop, group: prod}
 spec:
-  port: 53
-  protocol: UDP
-  targetPort: 5353
-  ports: [{port: 53, protocol: TCP, targetPort: 5353}]
-  serviceMesh: none
+  ports:
+  - {port: 53, protocol: UDP, targetPort: 5353}
+  - {port: 53, protocol: TCP, targetPort: 5353}
+  mesh: none
   authorization: open
   clients: [web]

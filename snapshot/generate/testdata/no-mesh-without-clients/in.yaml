@@ -12,4 +12,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: db, project: shop, group: prod}
-spec: {port: 5432, serviceMesh: none}
+spec: {port: 5432, mesh: none}

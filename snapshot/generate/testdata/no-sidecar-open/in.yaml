@@ -14,6 +14,7 @@ kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
   port: 9080
-  management: {sidecarProxy: "no", tlsType: SIMPLE}
+  mesh: no-proxy
+  tlsMode: SIMPLE
   authorization: open
   clients: [web]

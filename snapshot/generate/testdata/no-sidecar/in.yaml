@@ -23,5 +23,5 @@ spec:
   port: 9080
   protocol: HTTP
   targetPort: 8080
-  management: {sidecarProxy: "no"}
+  mesh: no-proxy
   clients: [web]

@@ -40,6 +40,6 @@ spec:
   labels: {app: plain}
   port: 80
   protocol: HTTP
-  serviceMesh: none
+  mesh: none
   openPorts: [9090]
   clients: [web]

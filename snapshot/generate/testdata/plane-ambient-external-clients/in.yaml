@@ -22,6 +22,5 @@ spec:
   port: 8080
   targetPort: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: api.example.com
+  expose: {hosts: [api.example.com]}
   clients: [{name: office, labels: {app: office}, cidrs: [203.0.113.0/24]}]

@@ -15,7 +15,7 @@ metadata: {name: bank-pay, project: shop, group: prod}
 spec:
   app: pay
   labels: {app: pay}
-  externalServiceName: bank.example.com
+  host: bank.example.com
   port: 80
   protocol: HTTP
   tls: {mode: MUTUAL, credentialName: pay}
@@ -26,7 +26,7 @@ metadata: {name: maps, project: shop, group: prod}
 spec:
   app: web
   labels: {app: web}
-  externalServiceName: maps.example.com
+  host: maps.example.com
   port: 443
   protocol: TLS
   egressGateway: true

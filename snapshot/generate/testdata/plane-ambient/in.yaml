@@ -66,8 +66,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: shop.example.com
+  expose: {hosts: [shop.example.com]}
   clients: [near]
 ---
 # Mutual TLS is optional.
@@ -80,7 +79,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  management: {tlsType: NONE}
+  tlsMode: DISABLE
   authorization: open
   clients: [near]
 ---
@@ -107,14 +106,14 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  serviceMesh: none
+  mesh: none
   clients: [near]
 ---
 # Outbound.
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
-spec: {app: near, labels: {app: near}, externalServiceName: pay.example.net, port: 443, protocol: TLS}
+spec: {app: near, labels: {app: near}, host: pay.example.net, port: 443, protocol: TLS}
 ---
 # Any other Istio object.
 apiVersion: meshwright.io/v1

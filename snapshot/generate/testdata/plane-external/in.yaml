@@ -15,29 +15,29 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: ambient-http, project: shop, group: prod}
-spec: {app: web, externalServiceName: api.example.net, port: 80, protocol: HTTP}
+spec: {app: web, host: api.example.net, port: 80, protocol: HTTP}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: ambient-tcp, project: shop, group: prod}
-spec: {app: web, externalServiceName: db.example.net, port: 5432}
+spec: {app: web, host: db.example.net, port: 5432}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: endpoints, project: shop, group: prod}
-spec: {app: web, externalServiceName: fixed.example.net, port: 5432, endpoints: [db.example.net]}
+spec: {app: web, host: fixed.example.net, port: 5432, endpoints: [db.example.net]}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: mixed-tcp, project: shop, group: prod}
-spec: {app: moving, externalServiceName: mail.example.net, port: 25}
+spec: {app: moving, host: mail.example.net, port: 25}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: shared-ambient, project: shop, group: prod}
-spec: {app: web, externalServiceName: shared.example.net, port: 80, protocol: HTTP}
+spec: {app: web, host: shared.example.net, port: 80, protocol: HTTP}
 ---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: shared-mixed, project: shop, group: prod}
-spec: {app: moving, externalServiceName: shared.example.net, port: 443}
+spec: {app: moving, host: shared.example.net, port: 443}

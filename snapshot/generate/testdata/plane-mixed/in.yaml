@@ -81,8 +81,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: shop.example.com
+  expose: {hosts: [shop.example.com]}
   jwt: [{issuer: "https://id.example.com", jwksUri: "https://id.example.com/keys"}]
   clients: [near]
 ---
@@ -96,7 +95,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  management: {tlsType: NONE}
+  tlsMode: DISABLE
   authorization: open
   trafficPolicy: {loadBalancing: {type: RANDOM}}
   clients: [near]
@@ -125,7 +124,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  serviceMesh: none
+  mesh: none
   clients: [near]
 ---
 # Any other Istio object.

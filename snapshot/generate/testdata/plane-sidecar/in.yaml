@@ -81,8 +81,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  externalSupport: true
-  externalName: shop.example.com
+  expose: {hosts: [shop.example.com]}
   jwt: [{issuer: "https://id.example.com", jwksUri: "https://id.example.com/keys"}]
   clients: [near]
 ---
@@ -96,7 +95,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  management: {tlsType: NONE}
+  tlsMode: DISABLE
   authorization: open
   trafficPolicy: {loadBalancing: {type: RANDOM}}
   clients: [near]
@@ -125,7 +124,7 @@ spec:
   port: 80
   targetPort: 8080
   protocol: HTTP
-  serviceMesh: none
+  mesh: none
   clients: [near]
 ---
 # Outbound.
@@ -135,7 +134,7 @@ metadata: {name: pay, project: shop, group: prod}
 spec:
   app: near
   labels: {app: near}
-  externalServiceName: pay.example.net
+  host: pay.example.net
   port: 80
   protocol: HTTP
   tls: {mode: MUTUAL, credentialName: pay}
@@ -143,7 +142,7 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: maps, project: shop, group: prod}
-spec: {app: near, externalServiceName: maps.example.net, port: 443, protocol: TLS, egressGateway: true}
+spec: {app: near, host: maps.example.net, port: 443, protocol: TLS, egressGateway: true}
 ---
 # Any other Istio object.
 apiVersion: meshwright.io/v1

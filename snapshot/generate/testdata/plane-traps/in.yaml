@@ -27,7 +27,7 @@ spec:
   clients:
   - {name: web, deny: [{name: admin, paths: [/admin], when: [{key: "request.headers[x-role]", values: [guest]}]}]}
   routes:
-  - {name: strip, match: [{path: {prefix: /v1/}}], rewrite: {uri: /}, headers: {request: {set: {x-role: guest}}}}
+  - {name: strip, match: [{path: {prefix: /v1/}}], rewrite: {path: /}, headers: {request: {set: {x-role: guest}}}}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -71,7 +71,7 @@ spec:
   labels: {app: bare}
   port: 80
   protocol: HTTP
-  management: {sidecarProxy: "no"}
+  mesh: no-proxy
   clients: [web]
   routes: [{name: slow, timeout: 5s}]
 ---
@@ -83,7 +83,7 @@ spec:
   labels: {app: outside}
   port: 80
   protocol: HTTP
-  serviceMesh: none
+  mesh: none
   clients: [web]
 ---
 apiVersion: meshwright.io/v1
@@ -114,4 +114,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
-spec: {app: old, externalServiceName: pay.example.net, port: 80, protocol: HTTP, tls: {mode: SIMPLE}}
+spec: {app: old, host: pay.example.net, port: 80, protocol: HTTP, tls: {mode: SIMPLE}}

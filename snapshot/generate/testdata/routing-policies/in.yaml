@@ -45,12 +45,12 @@ spec:
       allowCredentials: true
   - name: moved
     match: [{path: {exact: /old}}]
-    redirect: {uri: /new, authority: shop.example, scheme: https, status: 308}
-  - {name: rewrite, match: [{path: {prefix: /rewrite/}}], rewrite: {uri: /, authority: inner.example}}
+    redirect: {path: /new, authority: shop.example, scheme: https, status: 308}
+  - {name: rewrite, match: [{path: {prefix: /rewrite/}}], rewrite: {path: /, authority: inner.example}}
   - name: slow
     match: [{path: {prefix: /slow}}]
     timeout: 10s
-    retries: {attempts: 3, perTryTimeout: 2s, "on": "5xx,reset,503"}
+    retries: {attempts: 3, perTryTimeout: 2s, retryOn: "5xx,reset,503"}
   - name: test
     match: [{path: {prefix: /test}}]
     retries: {attempts: 0}

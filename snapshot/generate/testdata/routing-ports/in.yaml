@@ -29,9 +29,11 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 9080
-  protocol: HTTP
-  ports: [{port: 9090, protocol: GRPC}, {port: 5432, protocol: TCP}, {port: 8443, protocol: TLS}]
+  ports:
+  - {port: 9080, protocol: HTTP}
+  - {port: 9090, protocol: GRPC}
+  - {port: 5432, protocol: TCP}
+  - {port: 8443, protocol: TLS}
   clients: [web]
   routes:
   - name: canary

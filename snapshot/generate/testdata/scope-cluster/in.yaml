@@ -48,7 +48,7 @@ spec:
   targetPort: 8080
   protocol: HTTP
   scope: cluster
-  serviceMesh: none
+  mesh: none
   clients:
   - till
   - {name: kiosk, cidrs: [10.2.0.0/16]}

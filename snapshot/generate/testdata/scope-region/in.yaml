@@ -63,7 +63,6 @@ spec:
   targetPort: 8080
   protocol: HTTP
   scope: region
-  externalSupport: true
-  externalName: stock.example.com
+  expose: {hosts: [stock.example.com]}
   clients: [till]
   routes: [{name: reports, match: [{path: {prefix: /reports}}], split: [{weight: 100, cluster: b}]}]

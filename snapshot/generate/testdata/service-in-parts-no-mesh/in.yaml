@@ -39,7 +39,7 @@ spec:
   serviceName: dns
   port: 53
   targetPort: 5353
-  serviceMesh: none
+  mesh: none
   clients: [front]
 ---
 apiVersion: meshwright.io/v1
@@ -51,5 +51,5 @@ spec:
   port: 53
   protocol: UDP
   targetPort: 5353
-  serviceMesh: none
+  mesh: none
   clients: [job]

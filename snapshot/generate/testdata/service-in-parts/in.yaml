@@ -54,9 +54,9 @@ metadata: {name: db, project: shop, group: prod}
 spec:
   app: cart
   serviceName: cart
-  port: 5432
-  protocol: TCP
-  ports: [{port: 80, protocol: HTTP, targetPort: 8080}]
+  ports:
+  - {port: 5432, protocol: TCP}
+  - {port: 80, protocol: HTTP, targetPort: 8080}
   trafficPolicy: {circuitBreaking: {maxConnections: 9}}
   jwt: [{issuer: staff, jwksUri: "https://staff.example/keys"}]
   clients:
@@ -67,4 +67,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: metrics, project: shop, group: prod}
-spec: {app: cart, serviceName: cart, port: 9090, protocol: HTTP, authorization: open, management: {tlsType: NONE}}
+spec: {app: cart, serviceName: cart, port: 9090, protocol: HTTP, authorization: open, tlsMode: DISABLE}

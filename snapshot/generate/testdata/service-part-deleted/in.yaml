@@ -31,4 +31,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: plain, project: shop, group: prod}
-spec: {app: cart, serviceName: cart, port: 80, protocol: HTTP, externalSupport: true}
+spec: {app: cart, serviceName: cart, port: 80, protocol: HTTP, expose: {}}

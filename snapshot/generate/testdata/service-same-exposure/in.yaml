@@ -36,7 +36,7 @@ spec:
   serviceName: cart
   port: 80
   protocol: HTTP
-  externalSupport: true
+  expose: {}
   clients: [front]
 ---
 apiVersion: meshwright.io/v1
@@ -45,8 +45,8 @@ metadata: {name: two, project: shop, group: prod}
 spec:
   app: cart
   serviceName: cart
-  port: 80
-  protocol: HTTP
-  externalSupport: true
-  ports: [{port: 5432, protocol: TCP}]
+  ports:
+  - {port: 80, protocol: HTTP}
+  - {port: 5432, protocol: TCP}
+  expose: {}
   clients: [back]

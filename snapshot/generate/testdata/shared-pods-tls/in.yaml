@@ -21,12 +21,12 @@ kind: Service
 metadata: {name: probe, project: shop, group: prod}
 spec:
   app: web
-  port: 9000
-  protocol: TCP
-  ports: [{port: 81, protocol: HTTP, targetPort: 8080}]
-  management: {tlsType: NONE}
+  ports:
+  - {port: 9000, protocol: TCP}
+  - {port: 81, protocol: HTTP, targetPort: 8080}
+  tlsMode: DISABLE
 ---
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: old, project: shop, group: prod}
-spec: {app: web, port: 7000, serviceMesh: none}
+spec: {app: web, port: 7000, mesh: none}

@@ -35,5 +35,5 @@ spec:
   serviceName: catalog-metrics
   port: 9090
   protocol: HTTP
-  management: {tlsType: NONE}
+  tlsMode: DISABLE
   clients: [{name: scraper, deny: [{ports: [8080]}]}]

@@ -6,7 +6,7 @@ metadata: {name: dc-1, labels: {tier: dc}}
 spec:
   network: dc-1
   region: north
-  authorities: [dc-1.edge.example]
+  configSourceHosts: [dc-1.edge.example]
   gateways: [{name: eastwestgateway, role: eastwest, addresses: [203.0.113.1]}]
 ---
 apiVersion: meshwright.io/v1
@@ -15,7 +15,7 @@ metadata: {name: dc-2, labels: {tier: dc}}
 spec:
   network: dc-2
   region: south
-  authorities: [dc-2.edge.example]
+  configSourceHosts: [dc-2.edge.example]
   gateways: [{name: eastwestgateway, role: eastwest, addresses: [203.0.113.2]}]
 ---
 apiVersion: meshwright.io/v1
@@ -24,7 +24,7 @@ metadata: {name: shop-1, labels: {tier: shop, ring: canary}}
 spec:
   network: shop-1
   region: south
-  authorities: [shop-1.edge.example]
+  configSourceHosts: [shop-1.edge.example]
   gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.1]}]
 ---
 apiVersion: meshwright.io/v1
@@ -33,13 +33,13 @@ metadata: {name: shop-2, labels: {tier: shop, ring: canary}}
 spec:
   network: shop-2
   region: east
-  authorities: [shop-2.edge.example]
+  configSourceHosts: [shop-2.edge.example]
   gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}]
 ---
 apiVersion: meshwright.io/v1
 kind: Cluster
 metadata: {name: shop-3, labels: {tier: shop, ring: canary}}
-spec: {network: shop-3, region: west, authorities: [shop-3.edge.example]}
+spec: {network: shop-3, region: west, configSourceHosts: [shop-3.edge.example]}
 ---
 apiVersion: meshwright.io/v1
 kind: Group

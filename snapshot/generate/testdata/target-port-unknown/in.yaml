@@ -19,8 +19,7 @@ spec:
   labels: {app: single}
   port: 80
   protocol: HTTP
-  externalSupport: true
-  externalName: single.example.com
+  expose: {hosts: [single.example.com]}
   clients: [{name: web, deny: [{methods: [DELETE], ports: [80]}]}]
 ---
 apiVersion: meshwright.io/v1
@@ -29,9 +28,10 @@ metadata: {name: several, project: shop, group: prod}
 spec:
   app: orders
   labels: {app: several}
-  port: 80
-  protocol: HTTP
-  ports: [{port: 81, protocol: HTTP, targetPort: 8081}, {port: 82, protocol: TCP}]
+  ports:
+  - {port: 80, protocol: HTTP}
+  - {port: 81, protocol: HTTP, targetPort: 8081}
+  - {port: 82, protocol: TCP}
   clients:
   - name: web
     deny: [{name: no-delete, methods: [DELETE], ports: [80]}, {name: no-admin, paths: [/admin]}]
@@ -45,5 +45,5 @@ spec:
   labels: {app: plain}
   port: 80
   protocol: HTTP
-  management: {sidecarProxy: "no"}
+  mesh: no-proxy
   clients: [web]

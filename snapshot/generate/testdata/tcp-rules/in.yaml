@@ -23,9 +23,9 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: db, project: shop, group: prod}
 spec:
-  port: 5432
-  protocol: TCP
-  ports: [{name: tcp-admin, port: 5433, protocol: TCP, targetPort: 15433}]
+  ports:
+  - {port: 5432, protocol: TCP}
+  - {name: tcp-admin, port: 5433, protocol: TCP, targetPort: 15433}
   clients:
   - {name: web, allow: [{ports: [5433]}]}
   - {name: job, allow: [{name: limited, methods: [GET], paths: [/x]}]}

@@ -20,5 +20,5 @@ metadata: {name: reviews, project: shop, group: prod}
 spec:
   port: 9080
   protocol: HTTP
-  management: {tlsType: NONE}
+  tlsMode: DISABLE
   clients: [{name: web, allow: [GET *]}]

@@ -13,12 +13,11 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 9080
-  protocol: HTTP
   ports:
+  - {port: 9080, protocol: HTTP}
   - {name: grpc, port: 9090, protocol: GRPC}
   - {name: tcp, port: 5432, protocol: TCP}
   - {name: tls, port: 8443, protocol: TLS}
-  management: {tlsType: SIMPLE}
+  tlsMode: SIMPLE
   trafficPolicy: {circuitBreaking: {maxConnections: 5}}
   clients: [web]

@@ -31,5 +31,5 @@ metadata: {name: reviews, project: shop, group: prod}
 spec:
   port: 9080
   protocol: HTTPS
-  management: {tlsType: SIMPLE}
+  tlsMode: SIMPLE
   clients: [web]

@@ -31,7 +31,7 @@ metadata: {name: reviews, project: shop, group: prod}
 spec:
   port: 9080
   protocol: HTTP
-  management: {tlsType: mutual}
+  tlsMode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancing: {consistentHash: {httpCookie: {name: session, path: /, ttl: 30m}, minimumRingSize: 2048}}
     circuitBreaking:

@@ -23,10 +23,10 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: reviews, project: shop, group: prod}
 spec:
-  port: 80
-  protocol: HTTP
-  targetPort: 8080
-  ports: [{name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}, {name: tls-raw, port: 9443, protocol: TLS}]
+  ports:
+  - {port: 80, protocol: HTTP, targetPort: 8080}
+  - {name: tcp-data, port: 9000, protocol: TCP, targetPort: 19000}
+  - {name: tls-raw, port: 9443, protocol: TLS}
   jwt: [{issuer: "https://login.example", jwksUri: "https://login.example/keys"}]
   clients:
   - {name: everywhere, deny: [{name: d, users: [{issuer: "https://login.example", subjects: [alice]}]}]}

@@ -56,13 +56,11 @@ kind: Service
 metadata: {name: catalog-headless, project: shop, group: shop}
 spec:
   app: catalog
-  port: 80
-  protocol: HTTP
+  ports:
+  - {port: 80, protocol: HTTP, targetPort: 8080}
+  - {port: 7000, protocol: TCP, targetPort: 7000}
   authorization: audit
   headless: true
-  ports:
-  - {port: 7000, protocol: TCP, targetPort: 7000}
-  targetPort: 8080
   clients:
   - {name: default-account, app: carts, serviceAccount: default}
 ---
@@ -70,7 +68,8 @@ spec:
 #       addresses with cidrs and plaintext: true. If they have one, they call the pods by IP address. Such calls use
 #       mutual TLS only if a headless Service lists the port with appProtocol: tcp, or with a name that begins with
 #       tcp-.
-# TODO: The app called itself from another cluster. To allow that, add the app as a client and set peers: allow.
+# TODO: The app called itself from another cluster. To allow that, add the app as a client and set callsBetweenReplicas:
+#       allow.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: shop}

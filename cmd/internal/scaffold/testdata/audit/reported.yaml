@@ -54,13 +54,11 @@ kind: Service
 metadata: {name: catalog-headless, project: shop, group: shop}
 spec:
   app: catalog
-  port: 80
-  protocol: HTTP
+  ports:
+  - {port: 80, protocol: HTTP, targetPort: 8080}
+  - {port: 7000, protocol: TCP, targetPort: 7000}
   authorization: audit
   headless: true
-  ports:
-  - {port: 7000, protocol: TCP, targetPort: 7000}
-  targetPort: 8080
 ---
 apiVersion: meshwright.io/v1
 kind: Service

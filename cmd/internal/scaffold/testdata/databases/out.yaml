@@ -56,15 +56,15 @@ spec:
   headless: true
   targetPort: 5432
 ---
-# TODO: "peers: allow" allows calls from every pod with service account default. Check that no unrelated app uses that
-#       account.
+# TODO: "callsBetweenReplicas: allow" allows calls from every pod with service account default. Check that no unrelated
+#       app uses that account.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: etcd, project: shop, group: prod}
 spec:
   port: 2379
   authorization: audit
-  peers: allow
+  callsBetweenReplicas: allow
   targetPort: 2379
 ---
 apiVersion: meshwright.io/v1
@@ -72,16 +72,15 @@ kind: Service
 metadata: {name: etcd-headless, project: shop, group: prod}
 spec:
   app: etcd
-  port: 2379
-  authorization: audit
-  headless: true
-  peers: allow
   ports:
+  - {port: 2379, targetPort: 2379}
   - {port: 2380, targetPort: 2380}
-  targetPort: 2379
+  authorization: audit
+  callsBetweenReplicas: allow
+  headless: true
 ---
-# TODO: "peers: allow" allows calls from every pod with service account orders. Check that no unrelated app uses that
-#       account.
+# TODO: "callsBetweenReplicas: allow" allows calls from every pod with service account orders. Check that no unrelated
+#       app uses that account.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: orders-primary, project: shop, group: prod}
@@ -89,7 +88,7 @@ spec:
   port: 5432
   protocol: TCP
   authorization: audit
-  peers: allow
+  callsBetweenReplicas: allow
   targetPort: 5432
 ---
 apiVersion: meshwright.io/v1
@@ -100,12 +99,12 @@ spec:
   port: 5432
   protocol: TCP
   authorization: audit
+  callsBetweenReplicas: allow
   headless: true
-  peers: allow
   targetPort: 5432
 ---
-# TODO: "peers: allow" allows calls from every pod with service account orders. Check that no unrelated app uses that
-#       account.
+# TODO: "callsBetweenReplicas: allow" allows calls from every pod with service account orders. Check that no unrelated
+#       app uses that account.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: orders-read, project: shop, group: prod}
@@ -113,7 +112,7 @@ spec:
   port: 5432
   protocol: TCP
   authorization: audit
-  peers: allow
+  callsBetweenReplicas: allow
   targetPort: 5432
 ---
 apiVersion: meshwright.io/v1
@@ -124,8 +123,8 @@ spec:
   port: 5432
   protocol: TCP
   authorization: audit
+  callsBetweenReplicas: allow
   headless: true
-  peers: allow
   targetPort: 5432
 # warning: app etcd can't be told apart from other pods that run as service account default. Set serviceAccountName to etcd in StatefulSet etcd. With --patch, this command writes these changes for kustomize
 # warning: apps orders-primary and orders-read can't be told apart, because they all run as service account orders. Set serviceAccountName to orders-primary in StatefulSet orders-primary; orders-read in StatefulSet orders-read. With --patch, this command writes these changes for kustomize

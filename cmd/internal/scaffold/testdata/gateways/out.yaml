@@ -31,7 +31,7 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 8080
 ---
 # TODO: HTTPRoute all routes calls from Gateway shop/manual to this service. Admit that gateway before you turn off

@@ -20,9 +20,7 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: shop}
 spec:
-  port: 8080
-  protocol: HTTP
-  authorization: audit
   ports:
+  - {port: 8080, protocol: HTTP, targetPort: 8080}
   - {port: 9090, protocol: HTTP, targetPort: 9090}
-  targetPort: 8080
+  authorization: audit

@@ -25,6 +25,6 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 80
 # warning: the apps use ambient mode, which has no audit. List the clients, and set "authorization: clients" before you apply new services

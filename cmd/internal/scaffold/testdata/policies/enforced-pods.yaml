@@ -12,5 +12,5 @@ spec:
   port: 90
   protocol: HTTP
   authorization: clients
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 90

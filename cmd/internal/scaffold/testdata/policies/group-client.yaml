@@ -11,7 +11,7 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   scope: cluster
   targetPort: 80
   clients:

@@ -11,7 +11,7 @@ spec:
   port: 90
   protocol: HTTP
   authorization: clients
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 90
 ---
 # This service is new.
@@ -25,5 +25,5 @@ spec:
   port: 80
   protocol: HTTP
   authorization: clients
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 80

@@ -53,7 +53,7 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: allow
+  callsBetweenReplicas: allow
   targetPort: 8080
   clients:
   - cart
@@ -80,7 +80,7 @@ metadata: {name: legacy, project: shop, group: shop}
 spec:
   port: 80
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 8080
 ---
 apiVersion: meshwright.io/v1
@@ -110,7 +110,7 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 8080
   clients: [web]
 ---
@@ -125,6 +125,6 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 8080
   clients: [web]

@@ -28,7 +28,7 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 80
 # warning: AuthorizationPolicy p seems to name service account default, and must also name the new accounts
 # warning: anything outside the manifests that is granted to service account default, such as a role, an image pull secret or a cloud identity, must also be granted to the new accounts

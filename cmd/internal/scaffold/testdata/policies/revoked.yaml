@@ -10,7 +10,7 @@ spec:
   port: 7000
   protocol: TCP
   authorization: clients
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 7000
 # warning: Service store: AuthorizationPolicy shop/store allows calls from job that the document doesn't list. Add them to the document, or remove them from the policy.
 # warning: Service store: AuthorizationPolicy shop/store allows calls from web that the document doesn't list. Add them to the document, or remove them from the policy.

@@ -30,7 +30,7 @@ spec:
   port: 90
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 90
 ---
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
@@ -44,5 +44,5 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 80

@@ -25,6 +25,6 @@ spec:
   port: 80
   protocol: HTTP
   authorization: audit
-  peers: deny
+  callsBetweenReplicas: deny
   targetPort: 80
   clients: [web]

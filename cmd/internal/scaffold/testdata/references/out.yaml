@@ -33,8 +33,8 @@ spec:
   port: 6443
   protocol: HTTPS
   authorization: open
-  management: {tlsType: NONE}
   targetPort: 6443
+  tlsMode: DISABLE
 ---
 # TODO: DestinationRule affinity applies only to callers in the same cluster, and conflicts with trafficPolicy. For
 #       callers in other clusters, move its settings to trafficPolicy.

@@ -49,8 +49,8 @@ spec:
   clients:
   - {name: default-account, app: migrate, serviceAccount: default}
 ---
-# TODO: "peers: allow" allows calls from every pod with service account logs. Check that no unrelated app uses that
-#       account.
+# TODO: "callsBetweenReplicas: allow" allows calls from every pod with service account logs. Check that no unrelated app
+#       uses that account.
 # TODO: Pod reader-0 has a sidecar, but called port 9095 without an Istio identity, probably by IP address. Such calls
 #       use mutual TLS only if a headless Service lists the port with appProtocol: tcp, or with a name that begins with
 #       tcp-.
@@ -61,12 +61,11 @@ kind: Service
 metadata: {name: writer-headless, project: shop, group: shop}
 spec:
   app: writer
-  port: 7946
-  authorization: audit
-  headless: true
-  peers: allow
   ports:
+  - {port: 7946, targetPort: 7946}
   - {port: 9095, protocol: GRPC, targetPort: 9095}
-  targetPort: 7946
+  authorization: audit
+  callsBetweenReplicas: allow
+  headless: true
 # warning: apps db, migrate, queue, report and shipping can't be told apart, because they all run as service account default. Set serviceAccountName to db in Deployment db; report in CronJob report; shipping in Deployment shipping. With --patch, this command writes these changes for kustomize
 # warning: apps logs, reader and writer can't be told apart, because they all run as service account logs. Set serviceAccountName to reader in StatefulSet reader; writer in StatefulSet writer. With --patch, this command writes these changes for kustomize

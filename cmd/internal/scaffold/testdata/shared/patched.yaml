@@ -50,12 +50,11 @@ kind: Service
 metadata: {name: writer-headless, project: shop, group: shop}
 spec:
   app: writer
-  port: 7946
+  ports:
+  - {port: 7946, targetPort: 7946}
+  - {port: 9095, protocol: TCP, targetPort: 9095}
   authorization: audit
   headless: true
-  ports:
-  - {port: 9095, protocol: TCP, targetPort: 9095}
-  targetPort: 7946
 # warning: anything outside the manifests that is granted to service account default, such as a role, an image pull secret or a cloud identity, must also be granted to the new accounts
 # warning: anything outside the manifests that is granted to service account logs, such as a role, an image pull secret or a cloud identity, must also be granted to the new accounts
 # warning: apps migrate and queue can't be told apart, because they all run as service account default. Give each app its own account where its pods are defined

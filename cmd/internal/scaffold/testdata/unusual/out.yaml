@@ -29,7 +29,7 @@ spec:
   - apps: [cache, dns, dns-2, once]
     clusters: [shop-1]
 ---
-# TODO: If replicas with service account default connect to these pods, set peers: allow.
+# TODO: If replicas with service account default connect to these pods, set callsBetweenReplicas: allow.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: cache, project: shop, group: shop}
@@ -48,13 +48,12 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: dns, project: shop, group: shop}
 spec:
-  port: 53
-  authorization: audit
   ports:
+  - {port: 53, targetPort: 53}
   - {port: 81, protocol: GRPC-WEB, targetPort: 8081}
   - {port: 82, protocol: HTTP2, targetPort: 82}
   - {port: 83, protocol: HTTP, targetPort: 83}
-  targetPort: 53
+  authorization: audit
 # warning: Service metrics was skipped and stays unprotected, because its pods use several service accounts
 # warning: Service legacy was skipped and stays unprotected, because it selects pods without a sidecar
 # warning: Service syslog was skipped and stays unprotected, because it has no TCP port

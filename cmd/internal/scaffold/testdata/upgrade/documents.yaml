@@ -19,7 +19,7 @@ spec: {serviceName: web, port: 80, protocol: HTTP, targetPort: 8080, openPorts: 
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: retail, group: prod, description: The items.}
-spec: {port: 80, protocol: HTTP, targetPort: 8080, ports: [{port: 9000, protocol: GRPC}], scope: region, clients: [storefront]}
+spec: {ports: [{port: 80, protocol: HTTP, targetPort: 8080}, {port: 9000, protocol: GRPC}], scope: region, clients: [storefront]}
 ---
 apiVersion: meshwright.io/v1
 kind: Service
@@ -36,8 +36,8 @@ kind: Service
 metadata: {name: api, project: retail, group: prod}
 spec:
   app: storefront
-  port: 80
-  protocol: HTTP
-  ports: [{port: 9901, protocol: HTTP}]
-  externalSupport: true
+  ports:
+  - {port: 80, protocol: HTTP}
+  - {port: 9901, protocol: HTTP}
+  expose: {}
   clients: [{name: default-account, app: db, serviceAccount: default}]

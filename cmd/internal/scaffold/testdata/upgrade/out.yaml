@@ -31,12 +31,10 @@ apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: retail, group: prod, description: The items.}
 spec:
-  port: 8000
-  protocol: HTTP
   ports:
+  - {port: 8000, protocol: HTTP, targetPort: 8080}
   - {port: 9000, protocol: GRPC, targetPort: 9001}
   scope: region
-  targetPort: 8080
   clients: [storefront]
 ---
 # Client storefront is new, because the audit shows its calls.

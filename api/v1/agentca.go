@@ -11,18 +11,18 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// AgentAuthority describes the CA that issues the agents' certificates.
-type AgentAuthority struct {
+// AgentCA describes the CA that issues the agents' certificates.
+type AgentCA struct {
 	TypeMeta
 	// The document's name, and descriptive data for people and tools.
-	Metadata AgentAuthorityMetadata `json:"metadata,omitzero"`
+	Metadata AgentCAMetadata `json:"metadata,omitzero"`
 	// The CA's certificate and key. The key also signs the configuration that agents cache on disk.
 	Spec AgentCASpec `json:"spec"`
 	Exported
 }
 
-// AgentAuthorityMetadata is the metadata of the [AgentAuthority], which has no name.
-type AgentAuthorityMetadata struct{ Metadata }
+// AgentCAMetadata is the metadata of the [AgentCA], which has no name.
+type AgentCAMetadata struct{ Metadata }
 
 // AgentCASpec is the CA that issues the certificates of agents.
 type AgentCASpec struct {

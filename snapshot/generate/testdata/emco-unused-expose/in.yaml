@@ -13,4 +13,4 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: prod}
-spec: {port: 80, protocol: HTTP, externalName: web.example.com}
+spec: {port: 80, protocol: HTTP, emco: {unusedExpose: {hosts: [web.example.com]}}}

@@ -1,0 +1,85 @@
+package intentapi_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
+
+// startWithIngress returns a server whose cluster edge-1 runs the app basket, and has an ingress gateway.
+func startWithIngress(t *testing.T) *server {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PUT", edge1URL, edge1WithIngress)
+	return s
+}
+
+// basketService returns the document of a service for the pods and the Kubernetes Service of the app basket.
+func basketService(name, fields string) string {
+	return yamlDocument("Service", "name: "+name+", project: shop, group: production",
+		"app: basket, serviceName: basket, labels: {app: basket}, port: 8080, protocol: HTTP, "+fields)
+}
+
+func (s *server) basketSpec() *v1.ServiceSpec { return s.store.State().Get(servicePath).ServiceSpec() }
+
+// TestRevocationPublishesNothing deletes the last client with cidrs of a service that only another document exposes.
+func TestRevocationPublishesNothing(t *testing.T) {
+	s := startWithIngress(t)
+	s.must(200, "POST", "/v2/apply?confirm=true",
+		basketService("basket", "clients: [{name: partner, cidrs: [198.51.100.0/24]}]")+basketService("apex", "expose: {hosts: [example.com]}"))
+	gateways := func() any { return s.must(200, "GET", edge1URL+"/bundle?kinds=Gateway", "").member(t, "items") }
+	before := gateways()
+
+	s.must(200, "POST", "/v2/delete", `{"names":["client/shop/production/basket/partner"]}`)
+	diff(t, "the limit", v1.OutsideCIDRs, s.basketSpec().OutsideCallers)
+	diff(t, "the exposure", (*v1.Expose)(nil), s.basketSpec().Expose)
+	diff(t, "the gateways", before, gateways())
+}
+
+// TestEmptyExposeSurvives checks that `expose: {}`, which publishes the global name, is never mistaken for an omitted field.
+func TestEmptyExposeSurvives(t *testing.T) {
+	s := startWithIngress(t)
+	check := func(after string) {
+		t.Helper()
+		diff(t, "the exposure after "+after, &v1.Expose{}, s.basketSpec().Expose)
+	}
+	s.must(200, "POST", "/v2/apply?confirm=true", basketService("basket", "expose: {}"))
+	check("the write")
+	s.must(201, "PUT", guestPath, guest)
+	check("the write of an entry")
+	s.must(200, "PUT", adapterService, s.must(200, "GET", adapterService, "").body)
+	check("a round trip through EMCO's path")
+	export := s.must(200, "GET", "/v2/export?path=project/shop", "").body
+
+	rollout := s.must(202, "POST", "/v2/apply"+serverFirst+"&confirm=true", basketService("basket", "expose: {hosts: [a.example]}"))
+	s.must(200, "POST", rollout.header.Get("Location")+"/abort", "")
+	diff(t, "the held exposure", &v1.Expose{}, s.store.State().BeforeRollouts().Get(servicePath).ServiceSpec().Expose)
+
+	s = startWithIngress(t)
+	s.must(200, "POST", "/v2/apply?confirm=true", export)
+	check("an export")
+	exposed := s.currentRevision()
+	s.must(200, "POST", "/v2/apply?confirm=true", basketService("basket", ""))
+	s.must(200, "POST", servicePath+"/rollback?confirm=true", `{"to":`+exposed+`}`)
+	check("a rollback")
+}
+
+// TestUnusedPrivateKey checks that a key which EMCO stores without externalSupport is hidden, and can still come into use.
+func TestUnusedPrivateKey(t *testing.T) {
+	s := startWithIngress(t)
+	certificate, key, _ := keyPair(t)
+	unused := `"external":{"externalCerts":{"serviceCertificate":"` + certificate + `","servicePrivateKey":"` + key + `"}}`
+	s.must(200, "PUT", adapterService, strings.Replace(adapterServiceBody, `"port"`, unused+`,"port"`, 1))
+	for _, url := range []string{servicePath, "/v2/services", "/v2/export", "/v2/history", "/v2/diff?from=1", adapterService, adapterServices} {
+		if body := s.must(200, "GET", url, "").body; strings.Contains(body, key) || !strings.Contains(body, intent.KeyFingerprint(key)) {
+			t.Errorf("%s doesn't show the fingerprint in place of the key: %s", url, body)
+		}
+	}
+
+	s.must(200, "PUT", servicePath, s.must(200, "GET", servicePath, "").body)
+	s.must(200, "PUT", adapterService, strings.Replace(s.must(200, "GET", adapterService, "").body, `"port"`, `"externalSupport":true,"port"`, 1))
+	diff(t, "the exposure", &v1.Expose{TLS: &v1.Certificates{ServerCertificate: certificate, ServerPrivateKey: key}}, s.basketSpec().Expose)
+	diff(t, "the unused exposure", (*v1.Expose)(nil), s.basketSpec().EMCO.UnusedExpose)
+}
