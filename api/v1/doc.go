@@ -22,6 +22,8 @@
 // package api/intent. The Validate methods check one spec in isolation. Package internal/rules checks everything that
 // involves several objects.
 //
+// Only the JSON form of the documents is stable. The names and the layout of the Go types may change in any release.
+//
 // # Comments and tags
 //
 // A field's comment is its help text for users, so it refers to other fields by their JSON names. `make generate`
