@@ -1,12 +1,14 @@
 package document_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -72,7 +74,7 @@ func TestDecodeRefuses(t *testing.T) {
 		group("apps: [a], selector: {matchLabels: {tier: shop}}"):      "/spec/placements/0/selector/matchLabels is not needed: write the labels directly, as in selector: {tier: shop}",
 		"kind: IstioResource, metadata: {name: r}, spec: {cluster: a}": "/spec/cluster is not a known field: did you mean clusters?; /spec/resource is missing",
 
-		external("app: a, hosts: [a.example]"): "/spec/hosts is not a known field: write one host name in host",
+		external("app: a, hosts: [a.example]"): "/spec/hosts is not a known field: write one host name in host, and use one ExternalService for each host",
 		external("clients: [a]"):               "/spec/clients is not a known field: write the calling app in app, and use one ExternalService for each app",
 		groupSpec("client: [a]"):               "/spec/client is not a known field: did you mean clients?",
 	} {
@@ -80,6 +82,54 @@ func TestDecodeRefuses(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", text, err, want)
 		}
 	}
+}
+
+// TestWrongGuesses checks the hints for wrong guesses, and that a second try which follows the hint is accepted.
+func TestWrongGuesses(t *testing.T) {
+	var answers strings.Builder
+	for _, c := range []struct{ kind, first, second string }{
+		{"Service", "expose: {host: a.example}", "expose: {hosts: [a.example]}"},
+		{"Service", "expose: {tls: {secretName: a, httpsRedirect: true}}", "expose: {tls: {credentialName: a}, httpsRedirect: true}"},
+		{"Service", "expose: {path: /api}", "expose: {pathPrefix: /api}"},
+		{"Service", "expose: true", "expose: {}"},
+		{"Service", "hosts: [a.example]", "expose: {hosts: [a.example]}"},
+		{"Service", "sidecar: false", "mesh: no-proxy"},
+		{"Service", "mesh: false", "mesh: none"},
+		{"Service", "mtls: DISABLE", "tlsMode: DISABLE"},
+		{"Service", "connectionPool: {maxConnections: 9}", "trafficPolicy: {circuitBreaking: {maxConnections: 9}}"},
+		{"Service", "trafficPolicy: {outlierDetection: {consecutive5xxErrors: 5}}", "trafficPolicy: {circuitBreaking: {consecutive5xxErrors: 5}}"},
+		{"Service", "loadBalancer: {simple: RANDOM}", "trafficPolicy: {loadBalancing: {type: RANDOM}}"},
+		{"Service", "sessionAffinity: {header: a}", "trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: a}}}"},
+		{"Service", "timeout: 5s, retries: 3", "routes: [{name: a, timeout: 5s, retries: {attempts: 3}}]"},
+		{"Service", "routes: [{name: a, attempts: 3}]", "routes: [{name: a, retries: {attempts: 3}}]"},
+		{"Service", "allow: [GET /]", "clients: [{name: a, allow: [GET /]}]"},
+		{"Service", "externalSupport: true, externalName: a.example", "expose: {hosts: [a.example]}"},
+		{"Service", "external: {clientsOnly: true}", "expose: {}, outsideCallers: cidrs"},
+		{"Service", "expose: {clientsOnly: true, externalCerts: {credentialName: a}}", "expose: {tls: {credentialName: a}}, outsideCallers: cidrs"},
+		{"Service", "serviceMesh: istio, management: {tlsType: NONE}, peers: deny", "mesh: full, tlsMode: DISABLE, callsBetweenReplicas: deny"},
+		{"Service", "routes: [{name: a, retries: {attempts: 1, on: 5xx}, rewrite: {uri: /}}]", "routes: [{name: a, retries: {attempts: 1, retryOn: 5xx}, rewrite: {path: /}}]"},
+		{"Service", "trafficPolicy: {loadBalancing: {type: ROUND_ROBIN, warmupSeconds: 9}}", "trafficPolicy: {loadBalancing: {type: ROUND_ROBIN, warmup: 9s}}"},
+		{"ExternalService", "externalServiceName: a.example", "host: a.example"},
+		{"ExternalService", "sni: a.example", "host: a.example, tls: {sni: a.example}"},
+		{"Cluster", "authorities: [a.example]", "configSourceHosts: [a.example]"},
+		{"Project", "clusterSelector: {matchLabels: {a: b}}", "clusterSelector: {a: b}"},
+		{"Group", "serviceAccount: a", "apps: {a: {serviceAccount: a}}"},
+	} {
+		others := map[string]string{
+			"Service":         "port: 80, protocol: HTTP, ",
+			"ExternalService": "app: a, port: 80, ",
+			"Group":           "namespace: a, placements: [{apps: [a], clusters: [a]}], ",
+		}
+		try := func(fields string) error {
+			_, err := parse("{apiVersion: meshwright.io/v1, kind: " + c.kind + ", metadata: {name: a}, spec: {" + others[c.kind] + fields + "}}")
+			return err
+		}
+		fmt.Fprintf(&answers, "%s\n\t%v\n", c.first, try(c.first))
+		if err := try(c.second); err != nil {
+			t.Errorf("%s: %v", c.second, err)
+		}
+	}
+	golden.Check(t, "testdata/guesses.txt", answers.String())
 }
 
 // FuzzDecode checks that no input crashes the decoder, and that the objects of a valid document survive an

@@ -33,6 +33,7 @@ func DecodeAsWritten[T any](document map[string]any) (*T, []field.Violation) {
 type strictDecoder struct {
 	violations []field.Violation
 	isMeant    map[string]bool // the pointers of misspelled fields, which are not also reported as missing
+	root       reflect.Type    // the outermost struct, whose fields the hints may name
 }
 
 func (d *strictDecoder) add(at, message string) {
@@ -148,13 +149,16 @@ func (d *strictDecoder) assignObject(at string, members map[string]any, out refl
 }
 
 func (d *strictDecoder) assignFields(at string, members map[string]any, out reflect.Value) {
+	if at == "" {
+		d.root = out.Type()
+	}
 	fields := FieldsOf(out.Type())
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		switch f, isKnown := fields[name]; {
 		case len(d.violations) == MaxViolations:
 			return
 		case !isKnown:
-			hint, meant := suggestField(name, out.Type())
+			hint, meant := guess{at, name, members[name]}.suggestField(out.Type(), d.root)
 			d.add(pointerTo(at, name), "is not a known field: "+hint)
 			if d.isMeant == nil {
 				d.isMeant = map[string]bool{}
@@ -162,6 +166,8 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 			d.isMeant[at+"/"+meant] = true
 		case members[name] == "" && f.rejectsEmpty:
 			d.add(pointerTo(at, name), "must not be empty: write a value, or remove the field to use the default")
+		case !f.hasTypeOfChoice(members[name]):
+			d.add(pointerTo(at, name), "must be "+f.describe())
 		default:
 			d.decode(pointerTo(at, name), members[name], out.FieldByIndex(f.Index))
 		}
@@ -182,27 +188,6 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 // pointerTo returns the JSON pointer of a member of the object at the pointer at.
 func pointerTo(at, name string) string { return at + "/" + problem.EscapePointer(field.Clip(name)) }
 
-// suggestField returns the hint for an unknown field of the struct type t, and the field that was probably meant, or "".
-func suggestField(name string, t reflect.Type) (hint, meant string) {
-	if t == reflect.TypeFor[v1.ExternalServiceSpec]() { // users guess the fields of a ServiceEntry, or of a Service
-		switch name {
-		case "hosts", "hostname":
-			return "write one host name in host", "host"
-		case "client", "clients":
-			return "write the calling app in app, and use one ExternalService for each app", "app"
-		}
-	}
-
-	known := slices.Sorted(maps.Keys(FieldsOf(t)))
-	if similar := FindSimilar(name, known); len(similar) > 0 {
-		return "did you mean " + similar[0] + "?", similar[0]
-	}
-	if len(known) == 0 {
-		return "this object has no fields", ""
-	}
-	return "valid fields are " + strings.Join(known, ", "), ""
-}
-
 // describeMismatch returns the message for a value that can't be decoded into the type t.
 func describeMismatch(at string, value any, t reflect.Type) string {
 	message := "must be " + describeType(t)
@@ -216,8 +201,8 @@ func describeMismatch(at string, value any, t reflect.Type) string {
 			return message + ", without quotes"
 		}
 	case map[string]any:
-		if strings.HasSuffix(at, "/selector/matchLabels") { // as in Kubernetes
-			return "is not needed: write the labels directly, as in selector: {tier: shop}"
+		if strings.HasSuffix(strings.ToLower(at), "selector/matchlabels") { // as in Kubernetes
+			return "is not needed: write the labels directly, as in " + path.Base(path.Dir(at)) + ": {tier: shop}"
 		}
 	}
 	return message
@@ -253,7 +238,8 @@ type Field struct {
 	reflect.StructField
 	IsRequired bool // its JSON tag has neither omitempty nor omitzero
 
-	rejectsEmpty bool // an empty string, such as an unset variable of a template, must not select the default
+	rejectsEmpty bool     // an empty string, such as an unset variable of a template, must not select the default
+	choices      []string // the valid values of a string, if they are enumerated
 }
 
 // knownFields caches the results of [FieldsOf].
@@ -272,6 +258,7 @@ func FieldsOf(t reflect.Type) map[string]Field {
 				StructField:  f,
 				IsRequired:   options == "",
 				rejectsEmpty: slices.Contains(strings.Split(f.Tag.Get("jsonschema"), ","), "minLength=1"),
+				choices:      choicesOf(f),
 			}
 		}
 	}

@@ -1,0 +1,208 @@
+package document
+
+import (
+	"cmp"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
+
+// otherNames lists the fields that users mean by a name from Istio, Kubernetes or EMCO. The hints find the paths of these
+// fields, and of any field at the wrong level, in the types.
+var otherNames = map[string][]string{
+	"algorithm":        {"type"},
+	"connectionPool":   {"circuitBreaking"},
+	"hostname":         {"host", "hosts"},
+	"hostnames":        {"hosts"},
+	"host":             {"hosts"},
+	"loadBalancer":     {"loadBalancing"},
+	"mtls":             {"tlsMode"},
+	"outlierDetection": {"circuitBreaking"},
+	"path":             {"pathPrefix"},
+	"secretName":       {"credentialName"},
+	"sessionAffinity":  {"consistentHash"},
+	"sidecar":          {"mesh"},
+	"simple":           {"type"},
+	"uri":              {"path"},
+
+	// EMCO's paths
+	"appLabel":            {"labels"},
+	"authorities":         {"configSourceHosts"},
+	"clientsOnly":         {"outsideCallers"},
+	"external":            {"expose"},
+	"externalCerts":       {"tls"},
+	"externalName":        {"hosts", "host"},
+	"externalServiceName": {"host"},
+	"externalSupport":     {"expose"},
+	"management":          {"mesh", "tlsMode"},
+	"on":                  {"retryOn"},
+	"peers":               {"callsBetweenReplicas"},
+	"serviceCertificate":  {"serverCertificate"},
+	"serviceMesh":         {"mesh"},
+	"servicePrivateKey":   {"serverPrivateKey"},
+	"sidecarProxy":        {"mesh"},
+	"tlsType":             {"tlsMode"},
+	"warmupSeconds":       {"warmup"},
+}
+
+// maxSuggestions is the maximum number of fields in one hint.
+const maxSuggestions = 3
+
+// A guess is an unknown field of the object at the JSON pointer at.
+type guess struct {
+	at, name string
+	value    any
+}
+
+var indexRE = regexp.MustCompile(`/\d+\b`)
+
+// parent returns the path of the object that contains the guess, in the form of [suggestion.path].
+func (g guess) parent() []string { return strings.Split(indexRE.ReplaceAllString(g.at, "[]"), "/")[1:] }
+
+// A suggestion is a field that may have been meant.
+type suggestion struct {
+	path []string // such as spec, routes[], timeout
+	Field
+}
+
+// suggestField returns the hint for a guess in a struct of type t, and the field of t that was probably meant, or "". If
+// root is not nil, the hint may also name a field elsewhere in that type.
+func (g guess) suggestField(t, root reflect.Type) (hint, meant string) {
+	if t == reflect.TypeFor[v1.ExternalServiceSpec]() { // users guess the lists of a ServiceEntry, or of a Service
+		switch g.name {
+		case "hosts":
+			return "write one host name in host, and use one ExternalService for each host", "host"
+		case "client", "clients":
+			return "write the calling app in app, and use one ExternalService for each app", "app"
+		}
+	}
+
+	fields := FieldsOf(t)
+	known := slices.Sorted(maps.Keys(fields))
+	var siblings []suggestion
+	for _, name := range otherNames[g.name] {
+		if f, isKnown := fields[name]; isKnown {
+			siblings = append(siblings, suggestion{append(g.parent(), name), f})
+		}
+	}
+	if len(siblings) > 0 {
+		return g.suggest(siblings), siblings[0].path[len(siblings[0].path)-1]
+	}
+	if similar := FindSimilar(g.name, known); len(similar) > 0 {
+		return "did you mean " + similar[0] + "?", similar[0]
+	}
+	if found := g.nearestFields(root); len(found) > 0 {
+		return g.suggest(found), ""
+	}
+	if len(known) == 0 {
+		return "this object has no fields", ""
+	}
+	return "valid fields are " + strings.Join(known, ", "), ""
+}
+
+// suggest returns the hint that names the fields. It also describes a single field that would reject the guess's value.
+func (g guess) suggest(found []suggestion) string {
+	var paths []string
+	for _, s := range found {
+		paths = append(paths, strings.Join(s.path, "."))
+	}
+	hint := "did you mean " + strings.Join(paths, " or ")
+	if len(found) == 1 && !found[0].accepts(g.value) {
+		hint += ", which is " + found[0].describe()
+	}
+	return hint + "?"
+}
+
+// nearestFields returns the fields in root that have the guess's name or meaning, and are fewest steps away from it.
+func (g guess) nearestFields(root reflect.Type) []suggestion {
+	if root == nil {
+		return nil
+	}
+	found := findFields(root, nil, append([]string{g.name}, otherNames[g.name]...))
+	from := g.parent()
+	steps := func(s suggestion) int {
+		common := 0
+		for common < min(len(from), len(s.path)) && from[common] == s.path[common] {
+			common++
+		}
+		return len(from) + len(s.path) - 2*common
+	}
+	slices.SortStableFunc(found, func(a, b suggestion) int { return cmp.Compare(steps(a), steps(b)) })
+	if far := slices.IndexFunc(found, func(s suggestion) bool { return steps(s) > steps(found[0]) }); far >= 0 {
+		found = found[:far]
+	}
+	return found[:min(len(found), maxSuggestions)]
+}
+
+// findFields returns the fields with one of the names in the type t, which is at path.
+func findFields(t reflect.Type, path, names []string) (found []suggestion) {
+	switch t.Kind() {
+	case reflect.Pointer:
+		return findFields(t.Elem(), path, names)
+	case reflect.Map:
+		return findFields(t.Elem(), append(slices.Clone(path), "NAME"), names)
+	case reflect.Slice:
+		path = slices.Clone(path)
+		path[len(path)-1] += "[]"
+		return findFields(t.Elem(), path, names)
+	case reflect.Struct:
+		fields := FieldsOf(t)
+		for _, name := range slices.Sorted(maps.Keys(fields)) {
+			if name == "emco" || name == "state" { // people don't write them
+				continue
+			}
+			at := append(slices.Clone(path), name)
+			if slices.Contains(names, name) {
+				found = append(found, suggestion{at, fields[name]})
+			}
+			found = append(found, findFields(fields[name].Type, at, names)...)
+		}
+	}
+	return found
+}
+
+var choiceRE = regexp.MustCompile(`(?:enum|x-any-case)=([^,"]+)`)
+
+// choicesOf returns the values that the tags of a string field enumerate.
+func choicesOf(f reflect.StructField) (choices []string) {
+	if f.Type.Kind() != reflect.String {
+		return nil
+	}
+	for _, match := range choiceRE.FindAllStringSubmatch(string(f.Tag), -1) {
+		choices = append(choices, match[1])
+	}
+	return choices
+}
+
+// hasTypeOfChoice reports false if the field has choices, and value is not a string.
+func (f Field) hasTypeOfChoice(value any) bool {
+	_, isString := value.(string)
+	return isString || len(f.choices) == 0
+}
+
+// accepts reports whether value has the field's type, and is among its choices if it has any.
+func (f Field) accepts(value any) bool {
+	if text, _ := value.(string); len(f.choices) > 0 {
+		return slices.Contains(f.choices, text)
+	}
+	var trial strictDecoder
+	trial.decode("/"+f.Name, value, reflect.New(f.Type).Elem())
+	return len(trial.violations) == 0
+}
+
+// describe returns the values that the field accepts, such as "an object with the fields delay, abort".
+func (f Field) describe() string {
+	switch {
+	case len(f.choices) == 1:
+		return f.choices[0]
+	case len(f.choices) > 1:
+		return "one of " + strings.Join(f.choices, ", ")
+	case f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() == reflect.Struct:
+		return "an object with the fields " + strings.Join(slices.Sorted(maps.Keys(FieldsOf(f.Type.Elem()))), ", ")
+	}
+	return describeType(f.Type)
+}
