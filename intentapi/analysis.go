@@ -36,11 +36,11 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 // analyze returns the findings on clusters, filtered to those that the caller may see.
 func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 	out := response.Analysis{Revision: r.State.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}}}
-	found, leftOut, err := lint.Findings(r.Context, r.State, clusters, maxAnalyzed)
+	found, omitted, err := lint.Findings(r.Context, r.State, clusters, maxAnalyzed)
 	if err != nil {
 		return nil, err
 	}
-	out.LeftOut = leftOut
+	out.Omitted = omitted
 	indexes := map[[7]string]int{} // equal findings on several clusters are listed once
 	var having [][]intent.Path     // the clusters on which each finding occurs
 	for _, cluster := range clusters {

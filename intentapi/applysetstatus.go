@@ -26,7 +26,7 @@ const deletionTime = 10 * time.Minute
 
 // listApplySets returns the status of each apply set that has been applied, and that the caller may read.
 func listApplySets(r *request) (*rest.Response, error) {
-	out := response.ApplySetList{Items: []response.ApplySet{}}
+	out := response.List[response.ApplySet]{Items: []response.ApplySet{}}
 	states := r.Delivery.NewStates(r.Context, r.State, r.CanRead)
 	var names []string
 	for _, record := range r.readableApplySets("") {

@@ -40,7 +40,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 		return nil, rest.NotFound(p)
 	}
 
-	page := []response.BundleRevision{}
+	var page []response.BundleRevision
 	since, isBeginning := st.ExactSince(p)
 	for range maxRevisionsPerPage {
 		last := st.LastChange()
@@ -48,7 +48,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 			last.Revision < since ||
 			(last.Revision == since && !isBeginning)
 		if isExhausted || r.Context.Err() != nil {
-			return &rest.Response{Status: http.StatusOK, Body: page}, r.Context.Err()
+			return &rest.Response{Status: http.StatusOK, Body: response.ListOf(page)}, r.Context.Err()
 		}
 		if len(page) == limit {
 			break
@@ -64,12 +64,12 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 			page = append(page, response.BundleRevision{Revision: last.Revision, At: last.At, Hash: hash, Objects: q.Count(snap)})
 		}
 		if before == nil { // the cluster was registered at this revision
-			return &rest.Response{Status: http.StatusOK, Body: page}, nil
+			return &rest.Response{Status: http.StatusOK, Body: response.ListOf(page)}, nil
 		}
 		st = earlier
 		snap = before
 	}
-	return &rest.Response{Status: http.StatusOK, Body: page, Link: r.NextPageLink(st.Revision().String())}, nil
+	return &rest.Response{Status: http.StatusOK, Body: response.ListOf(page), Link: r.NextPageLink(st.Revision().String())}, nil
 }
 
 // continuedState returns the State at which a page begins.

@@ -46,7 +46,7 @@ func TestBundleRevisions(t *testing.T) {
 		s.must(400, "GET", edge1URL+"/bundle?revision="+revision, "")
 	}
 
-	listed := s.must(200, "GET", edge1URL+"/bundle/revisions", "").decoded(t).([]any)
+	listed := s.must(200, "GET", edge1URL+"/bundle/revisions", "").items(t)
 	revisions := []string{}
 	for _, item := range listed {
 		entry := item.(map[string]any)
@@ -57,11 +57,11 @@ func TestBundleRevisions(t *testing.T) {
 	}
 	diff(t, "revisions", changed, revisions)
 	paged := []any{}
-	for _, page := range s.pages(edge1URL + "/bundle/revisions?limit=1").([]any) {
+	for _, page := range s.itemPages(edge1URL + "/bundle/revisions?limit=1").([]any) {
 		paged = append(paged, page.([]any)...)
 	}
 	diff(t, "pages", listed, paged)
-	diff(t, "only Namespaces", 3, len(s.must(200, "GET", edge1URL+"/bundle/revisions?kinds=Namespace", "").decoded(t).([]any)))
+	diff(t, "only Namespaces", 3, len(s.must(200, "GET", edge1URL+"/bundle/revisions?kinds=Namespace", "").items(t)))
 
 	diff(t, "before the cluster", parse(t, `{"type":"urn:meshwright:problem:compacted","title":"Gone","status":410,"detail":"the bundle of cluster acme/edge-1 is available only from revision 2 onward",
 		"errors":[{"field":"?revision","message":"must be at least 2"}]}`), s.must(410, "GET", earlier+"1", "").problem(t))

@@ -95,8 +95,7 @@ func TestServiceIsOneDocument(t *testing.T) {
 		if step.effect != intent.Deleted {
 			parseInto(t, step.document, &written)
 		}
-		var history []change
-		parseInto(t, s.must(200, "GET", "/v2/history?sinceRevision="+before, "").body, &history)
+		history := itemsOf[change](t, s.must(200, "GET", "/v2/history?sinceRevision="+before, ""))
 		diff(t, "the history", []change{{Path: servicePath, After: written}}, history)
 
 		var watched change

@@ -18,7 +18,7 @@ import (
 // listGatewayAddresses compares the recorded and the reported addresses of all gateways that accept calls from
 // outside their cluster. It omits quarantined and retired clusters.
 func listGatewayAddresses(r *request) (*rest.Response, error) {
-	gateways := []response.GatewayAddresses{}
+	var gateways []response.GatewayAddresses
 	for o := range r.State.List(intent.KindCluster, "") {
 		for _, g := range o.ClusterSpec().Gateways {
 			if g.Role != v1.Egress && !o.IsShutOut() {
@@ -28,7 +28,7 @@ func listGatewayAddresses(r *request) (*rest.Response, error) {
 	}
 	slices.SortStableFunc(gateways, func(a, b response.GatewayAddresses) int { return natural.Compare(a.Cluster, b.Cluster) })
 	markConflicts(gateways)
-	return &rest.Response{Status: http.StatusOK, Body: gateways}, nil
+	return &rest.Response{Status: http.StatusOK, Body: response.ListOf(gateways)}, nil
 }
 
 // compareAddresses compares a gateway with its cluster's facts, which may be nil.

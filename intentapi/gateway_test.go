@@ -70,8 +70,7 @@ func TestGatewayAddresses(t *testing.T) {
 	s.must(201, "PUT", acmePrefix+"unseen", `{"spec":{"gateways":[{"name":"in","role":"ingress"}]}}`)
 	want = append(want, "acme/unseen in NotReported")
 
-	var gateways []response.GatewayAddresses
-	parseInto(t, s.must(200, "GET", "/v2/gateway-addresses", "").body, &gateways)
+	gateways := itemsOf[response.GatewayAddresses](t, s.must(200, "GET", "/v2/gateway-addresses", ""))
 	var got []string
 	for _, g := range gateways {
 		got = append(got, strings.Join(strings.Fields(fmt.Sprintln(g.Cluster, g.Gateway, g.State, strings.Join(g.Reported, ","), g.ClaimedBy, g.Message)), " "))

@@ -98,7 +98,7 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 	}
 
 	resp := &rest.Response{Status: http.StatusOK}
-	page := []response.HistoryEntry{}
+	var page []response.HistoryEntry
 	last := ""
 	for e, after := range r.State.HistoryMatching(func(p intent.Path) bool { return q.covers(p) || p.Kind() == intent.KindRollout }) {
 		if e.Revision <= q.since {
@@ -123,7 +123,7 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 	if resp.Link == "" && r.State.HistoryHorizon() > q.since {
 		resp.Warnings = []string{"earlier changes are no longer retained: " + describeHistoryStart(r.State)}
 	}
-	resp.Body = page
+	resp.Body = response.ListOf(page)
 	return resp, nil
 }
 

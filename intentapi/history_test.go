@@ -46,8 +46,8 @@ func TestHistory(t *testing.T) {
 		edit("2", "updated", `"before":`+first+`,"after":`+second+`,"fields":[{"field":["spec","network"],"effect":"changed","before":"n1","after":"n2"}]`),
 		edit("1", "created", `"after":`+first),
 	}
-	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", edge1URL+"/history", "").decoded(t))
-	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.pages(edge1URL+"/history?limit=1"))
+	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", edge1URL+"/history", "").items(t))
+	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.itemPages(edge1URL+"/history?limit=1"))
 	s.must(400, "GET", edge1URL+"/history?continue=eA", "")
 	s.must(400, "GET", edge1URL+"/history?limit=0", "")
 }
@@ -59,7 +59,7 @@ func TestHistoryWithoutObjects(t *testing.T) {
 	s.must(200, "PUT", edge1URL, `{"metadata":{"description":"`+strings.Repeat("long", 200)+`"},"spec":{"network":"n2"}}`)
 	want := `[{"revision":2,"at":"2026-01-02T03:04:05Z","path":"` + edge1URL + `","effect":"updated","fields":[
 		{"field":["metadata","description"],"effect":"set"},{"field":["spec","network"],"effect":"changed","before":"n1","after":"n2"}]}]`
-	diff(t, "the history", parse(t, want), s.must(200, "GET", "/v2/history?omitObjects=true&sinceRevision=1", "").decoded(t))
+	diff(t, "the history", parse(t, want), s.must(200, "GET", "/v2/history?omitObjects=true&sinceRevision=1", "").items(t))
 }
 
 // pages fetches all pages by following the Link headers, starting at next.
@@ -70,6 +70,15 @@ func (s *server) pages(next string) any {
 		r := s.must(200, "GET", next, "")
 		pages = append(pages, r.decoded(s.t))
 		next, _, _ = strings.Cut(strings.TrimPrefix(r.header.Get("Link"), "<"), ">")
+	}
+	return pages
+}
+
+// itemPages is like pages, but returns only the items of each page.
+func (s *server) itemPages(next string) any {
+	pages := s.pages(next).([]any)
+	for i, page := range pages {
+		pages[i] = page.(map[string]any)["items"]
 	}
 	return pages
 }
@@ -94,15 +103,15 @@ func TestHistoryOfAllObjects(t *testing.T) {
 		"?path=" + accessPath + "&by=ann": "updated basket",
 	} {
 		var got []string
-		for _, e := range s.must(200, "GET", "/v2/history"+query, "").decoded(t).([]any) {
+		for _, e := range s.must(200, "GET", "/v2/history"+query, "").items(t) {
 			edit := e.(map[string]any)
 			got = append(got, edit["effect"].(string)+" "+intent.PathOfURL(edit["path"].(string)).Name())
 		}
 		diff(t, query, want, strings.Join(got, ", "))
 	}
-	whole := s.must(200, "GET", "/v2/history", "").decoded(t).([]any)
+	whole := s.must(200, "GET", "/v2/history", "").items(t)
 	var joined []any
-	for _, page := range s.pages("/v2/history?limit=1").([]any) { // the first page ends inside the transaction of revision 9
+	for _, page := range s.itemPages("/v2/history?limit=1").([]any) { // the first page ends inside the transaction of revision 9
 		joined = append(joined, page.([]any)...)
 	}
 	diff(t, "pages together", any(whole), any(joined))
@@ -117,10 +126,10 @@ func TestHistoryNamesCallers(t *testing.T) {
 	s.withToken(issuer.Token("editor")).must(200, "DELETE", accessPath, "")
 	query := "/v2/history?by=" + url.QueryEscape(issuer.URL+"#editor")
 	for caller, want := range map[string]int{"admin": 1, "viewer": 1, "viewer-elsewhere": 0} {
-		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
+		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").items(t)
 		diff(t, "edits that "+caller+" sees", want, len(edits))
 	}
-	past := s.withToken(issuer.Token("viewer")).must(200, "GET", accessPath+"/history", "").decoded(t).([]any)
+	past := s.withToken(issuer.Token("viewer")).must(200, "GET", accessPath+"/history", "").items(t)
 	diff(t, "who deleted it", any(issuer.URL+"#editor"), past[0].(map[string]any)["by"])
 }
 
@@ -140,8 +149,7 @@ func TestMessage(t *testing.T) {
 	} {
 		patch := fmt.Sprintf(`{"metadata":{"description":"%d"}}`, i)
 		editor.must(200, "PATCH", servicePath+"?message="+url.QueryEscape(c.given), patch, "Content-Type: application/merge-patch+json")
-		var got []entry
-		parseInto(t, viewer.must(200, "GET", servicePath+"/history?limit=1", "").body, &got)
+		got := itemsOf[entry](t, viewer.must(200, "GET", servicePath+"/history?limit=1", ""))
 		diff(t, "the entry", []entry{{issuer.URL + "#editor", c.want}}, got)
 	}
 	diff(t, "the audit events with the message", 1, strings.Count(s.log.String(), `"change_message":"subject body # heading"`))
@@ -161,8 +169,7 @@ func TestHistoryListsSteps(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
 	steps := func(reader *server, path string) (out []response.RolloutUpdate) {
-		var entries []struct{ Rollout *response.RolloutUpdate }
-		parseInto(t, reader.must(200, "GET", path, "").body, &entries)
+		entries := itemsOf[struct{ Rollout *response.RolloutUpdate }](t, reader.must(200, "GET", path, ""))
 		for _, e := range slices.Backward(entries) {
 			if e.Rollout != nil {
 				out = append(out, *e.Rollout)

@@ -249,8 +249,7 @@ func (c *tenants) run(i int, s *step) reply {
 	case s.action == "":
 		return c.victim.raw(s.method, s.path, s.body, fmt.Sprint("Idempotency-Key: key-", i))
 	}
-	var rollouts []struct{ Name, Phase string }
-	parseInto(c.victim.t, c.victim.raw("GET", "/v2/rollouts", "").body, &rollouts)
+	rollouts := itemsOf[struct{ Name, Phase string }](c.victim.t, c.victim.raw("GET", "/v2/rollouts", ""))
 	for _, r := range rollouts {
 		if r.Phase == "Progressing" || r.Phase == "Paused" {
 			return c.victim.raw("POST", "/v2/rollouts/"+r.Name+"/"+s.action, "")

@@ -16,7 +16,7 @@ import (
 func listJoinRequests(r *request) (*rest.Response, error) {
 	all := delivery.JoinRequests(r.State, intent.JoinRequestsPath, r.Now())
 	page := append([]response.JoinRequest{}, all[:min(len(all), r.MaxPage)]...)
-	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{Requests: page, Total: len(all)}}, nil
+	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{Items: page, Total: len(all)}}, nil
 }
 
 // approveAgent approves a join request, so that a certificate can be issued for its key. If the cluster is new,

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -21,8 +22,8 @@ const leaseHeader = "Meshwright-Lease"
 
 // listLeases returns all leases, including expired ones.
 func listLeases(r *request) (*rest.Response, error) {
-	leases := slices.AppendSeq([]intent.Lease{}, r.State.Leases())
-	return &rest.Response{Status: http.StatusOK, Body: leases}, nil
+	leases := slices.Collect(r.State.Leases())
+	return &rest.Response{Status: http.StatusOK, Body: response.ListOf(leases)}, nil
 }
 
 func getLease(r *request) (*rest.Response, error) {

@@ -34,7 +34,7 @@ func TestLease(t *testing.T) {
 
 	s.must(201, "PUT", "/v2/leases/backup", asksFor("pod-2", "1h"), "Idempotency-Key: k")
 	s.must(201, "PUT", "/v2/leases/backup", asksFor("pod-2", "1h"), "Idempotency-Key: k")
-	diff(t, "all", 2, len(s.must(200, "GET", "/v2/leases", "").decoded(t).([]any)))
+	diff(t, "all", 2, len(s.must(200, "GET", "/v2/leases", "").items(t)))
 	s.must(412, "DELETE", deployLease, "", `If-Match: "3"`)
 	s.must(204, "DELETE", deployLease, "", `If-Match: "1"`)
 	s.must(404, "DELETE", deployLease, "")

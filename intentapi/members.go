@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
@@ -24,7 +25,7 @@ type Members interface {
 const memberTemplate = "/v2/members/{member}"
 
 func listMembers(r *request) (*rest.Response, error) {
-	return &rest.Response{Status: http.StatusOK, Body: r.Members.Members(r.Context)}, nil
+	return &rest.Response{Status: http.StatusOK, Body: response.ListOf(r.Members.Members(r.Context))}, nil
 }
 
 func inviteMember(r *request) (*rest.Response, error) {

@@ -30,7 +30,7 @@ func TestMembers(t *testing.T) {
 	}
 	s.must(204, "POST", member+"/promote", "")
 	roles := map[string]any{}
-	for _, m := range s.must(200, "GET", "/v2/members", "").decoded(t).([]any) {
+	for _, m := range s.must(200, "GET", "/v2/members", "").items(t) {
 		m := m.(map[string]any)
 		roles[m["address"].(string)] = m["role"]
 	}
@@ -41,7 +41,7 @@ func TestMembers(t *testing.T) {
 	}
 	s.must(404, "DELETE", member, "")
 	s.must(404, "POST", member+"/promote", "")
-	s.must(409, "DELETE", "/v2/members/"+s.must(200, "GET", "/v2/members", "").decoded(t).([]any)[0].(map[string]any)["id"].(string), "")
+	s.must(409, "DELETE", "/v2/members/"+s.must(200, "GET", "/v2/members", "").items(t)[0].(map[string]any)["id"].(string), "")
 	s.must(400, "POST", "/v2/members", `{}`)
 	diff(t, "events of the audit", 3, strings.Count(s.log.String(), `"msg":"audit"`))
 }

@@ -57,8 +57,7 @@ func TestObjectsOfAllProjects(t *testing.T) {
 	earlier := root.store.State().Revision()
 	root.must(200, "PATCH", servicePath, changedServiceBody)
 	diff(t, "an earlier view", all, root.must(200, "GET", view+"&revision="+earlier.String(), "").member(t, "objects"))
-	var revisions []response.BundleRevision
-	parseInto(t, root.must(200, "GET", edge1URL+"/bundle/revisions?limit=2", "").body, &revisions)
+	revisions := itemsOf[response.BundleRevision](t, root.must(200, "GET", edge1URL+"/bundle/revisions?limit=2", ""))
 	diff(t, "the latest revisions", []intent.Revision{earlier + 1, earlier}, []intent.Revision{revisions[0].Revision, revisions[1].Revision})
 
 	var allowed []string

@@ -153,7 +153,7 @@ func (r *request) isAffectedBy(rollout *intent.Object) bool {
 func listRollouts(r *request) (*rest.Response, error) {
 	out := r.outlineReadableRollouts(r.State.Rollouts())
 	slices.Reverse(out)
-	return &rest.Response{Status: http.StatusOK, Body: out}, nil
+	return &rest.Response{Status: http.StatusOK, Body: response.ListOf(out)}, nil
 }
 
 // outlineReadableRollouts returns the rollouts that the caller may read, without their clusters.

@@ -30,14 +30,14 @@ func searchObjects(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	found := []response.FoundObject{}
+	var found []response.FoundObject
 	for o := range s.candidates(matches) {
 		found = append(found, o)
 		if len(found) == limit {
 			break
 		}
 	}
-	return &rest.Response{Status: http.StatusOK, Body: found}, nil
+	return &rest.Response{Status: http.StatusOK, Body: response.ListOf(found)}, nil
 }
 
 // searchedKinds lists the kinds that a search finds. Traffic groups exist only on EMCO's paths.

@@ -8,7 +8,7 @@ import (
 func TestSearchObjects(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	search := func(caller, query string) any {
-		return s.withToken(issuer.Token(caller)).must(200, "GET", "/v2/objects?"+query, "").decoded(t)
+		return s.withToken(issuer.Token(caller)).must(200, "GET", "/v2/objects?"+query, "").items(t)
 	}
 	diff(t, "words", parse(t, `[{"path":"`+clientPath+`","kind":"Client"},{"path":"`+accessPath+`","kind":"ClientRule"}]`), search("viewer", "search=Basket+web"))
 	diff(t, "below a path", parse(t, `[{"path":"`+accessPath+`","kind":"ClientRule"}]`), search("viewer", "path="+clientPath))
@@ -19,7 +19,7 @@ func TestSearchObjects(t *testing.T) {
 func TestSearchByName(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	search := func(caller, query string) any {
-		return s.withToken(issuer.Token(caller)).must(200, "GET", "/v2/objects?"+query, "").decoded(t)
+		return s.withToken(issuer.Token(caller)).must(200, "GET", "/v2/objects?"+query, "").items(t)
 	}
 	client, none := parse(t, `[{"path":"`+clientPath+`","kind":"Client"}]`), parse(t, `[]`)
 	for query, want := range map[string]any{

@@ -89,7 +89,7 @@ func (r *request) deleteOldSharedTokens() (ops []intent.Op) {
 
 // listSharedTokens describes all shared tokens.
 func listSharedTokens(r *request) (*rest.Response, error) {
-	tokens := []response.SharedToken{}
+	var tokens []response.SharedToken
 	for o := range r.State.List(intent.KindSharedToken, "") {
 		t := o.SharedTokenSpec()
 		tokens = append(tokens, response.SharedToken{
@@ -102,5 +102,5 @@ func listSharedTokens(r *request) (*rest.Response, error) {
 			ExpiresAt:         t.ExpiresAt,
 		})
 	}
-	return &rest.Response{Status: http.StatusOK, Body: tokens}, nil
+	return &rest.Response{Status: http.StatusOK, Body: response.ListOf(tokens)}, nil
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
@@ -259,6 +260,17 @@ func (s *server) waitForHeldRequest() {
 func (r reply) decoded(t testing.TB) any {
 	t.Helper()
 	return parse(t, r.body)
+}
+
+// items returns the items of the list in the body.
+func (r reply) items(t testing.TB) []any { return r.member(t, "items").([]any) }
+
+// itemsOf returns the items of the list in the body of r.
+func itemsOf[T any](t testing.TB, r reply) []T {
+	t.Helper()
+	var list response.List[T]
+	parseInto(t, r.body, &list)
+	return list.Items
 }
 
 // member returns the named field of the JSON object in the body.

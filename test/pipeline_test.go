@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -101,9 +102,9 @@ func (p *pipeline) join(cluster string) {
 func (p *pipeline) settle() {
 	p.t.Helper()
 	wait.Within(p.t, 2*wait.Limit, "the rollouts to end", func() error {
-		var all []struct{ Name, Phase, Reason string }
+		var all response.List[struct{ Name, Phase, Reason string }]
 		p.hub.Get(p.t, "/v2/rollouts", &all)
-		for _, r := range all {
+		for _, r := range all.Items {
 			if strings.HasPrefix(r.Phase, "Roll") && r.Reason != "a later write has reverted its change" {
 				p.t.Fatalf("rollout %s is %s: %s", r.Name, r.Phase, r.Reason)
 			} else if r.Phase != "Succeeded" && r.Phase != "RolledBack" {

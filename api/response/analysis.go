@@ -13,7 +13,7 @@ type FindingList struct {
 	Findings []Finding `json:"findings"`
 	// The number of clusters that were skipped because there are too many objects. Analyze these clusters
 	// individually.
-	LeftOut int `json:"leftOut,omitempty"`
+	Omitted int `json:"omitted,omitempty"`
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }

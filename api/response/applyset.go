@@ -21,11 +21,6 @@ const (
 	SetReady       ApplySetState = "Ready"       // all connected clusters have the documents, although some may be degraded
 )
 
-// ApplySetList is the response to GET /v2/apply-sets.
-type ApplySetList struct {
-	Items []ApplySet `json:"items"` // ordered by name
-}
-
 // ApplySet is the status of an apply set. It covers only the documents that the caller may read.
 type ApplySet struct {
 	Name      string          `json:"name"`

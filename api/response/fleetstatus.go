@@ -46,7 +46,7 @@ type FailingService struct {
 	Service string `json:"service"` // project/group/service; the name of an external service starts with its kind
 	Project string `json:"project"` // the project that has reported the failures, which may be a client's
 	// Whether calls have an outage in at least half of the callers' or the servers' clusters, which is worth a page.
-	IsOutage bool            `json:"isOutage"`
+	IsOutage bool            `json:"outage"`
 	Callers  FailingClusters `json:"callers"` // the clusters on which the project has placed a client
 	Servers  FailingClusters `json:"servers"` // the clusters on which the project runs the service
 	Cluster  string          `json:"cluster"` // a cluster whose diagnosis lists the failures, as provider/cluster

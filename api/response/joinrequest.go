@@ -23,8 +23,8 @@ type JoinRequest struct {
 
 // JoinRequests is a list of join requests, ordered by cluster.
 type JoinRequests struct {
-	Requests []JoinRequest `json:"requests"` // at most one page; denied requests come last
-	Total    int           `json:"total"`
+	Items []JoinRequest `json:"items"` // at most one page; denied requests come last
+	Total int           `json:"total"`
 }
 
 // ExpectedAgent identifies an agent that an admin expects to request approval.

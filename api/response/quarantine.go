@@ -14,7 +14,7 @@ type Quarantine struct {
 	// The private keys in all intents whose apps have run on the cluster, as far back as the history goes.
 	Keys []ExposedKey `json:"keys"`
 	// Whether `keys` is complete, because the history goes back to the cluster's registration.
-	HasAllKeys bool              `json:"hasAllKeys"`
+	HasAllKeys bool              `json:"keysComplete"`
 	Warnings   []warning.Warning `json:"warnings"` // about the gaps in the quarantine
 
 	// The clusters that must enforce the quarantine but have not acknowledged it yet. May include the names of entries

@@ -143,7 +143,7 @@ func TestIssue(t *testing.T) {
 	keyDir, env := startSecureHub(t)
 	home := t.TempDir()
 	issue := func(output, args string) []string {
-		return append([]string{"admin", "issue", keyDir, "-o", filepath.Join(home, output)}, strings.Fields(args)...)
+		return append([]string{"admin", "issue", keyDir, "--out", filepath.Join(home, output)}, strings.Fields(args)...)
 	}
 	checkRoles := func(output string, want ...response.CallerRole) {
 		t.Helper()
@@ -198,8 +198,8 @@ func TestIssue(t *testing.T) {
 	}
 	otherDir := t.TempDir()
 	mustRun(t, "", nil, "admin", "init", otherDir, "--files-only", "--host", "hub.example")
-	checkFailure(t, meshwright("", env, "admin", "issue", otherDir, "carol", "-o", home+"/new"), cli.ExitRefused, "does not accept certificates")
-	checkFailure(t, meshwright("", env, "admin", "issue", otherDir, "alice", "-o", home+"/alice"), cli.ExitUsage, "no certificate that this hub has issued")
+	checkFailure(t, meshwright("", env, "admin", "issue", otherDir, "carol", "--out", home+"/new"), cli.ExitRefused, "does not accept certificates")
+	checkFailure(t, meshwright("", env, "admin", "issue", otherDir, "alice", "--out", home+"/alice"), cli.ExitUsage, "no certificate that this hub has issued")
 
 	// A proxy that ends TLS, or a hub without authentication, answers with another name.
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

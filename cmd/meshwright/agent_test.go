@@ -265,7 +265,7 @@ func TestRestoreAfterQuarantine(t *testing.T) {
 	r := h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"))
 	r.waitUntilConnected("edge/shop-1")
 	backup := filepath.Join(t.TempDir(), "backup")
-	h.mustRun("", "admin", "backup", "-o", backup)
+	h.mustRun("", "admin", "backup", "--out", backup)
 	h.mustRun("", "cluster", "quarantine", "shop-2")
 	waitForPage(t, r.url+"/status", `"revision":`+h.revision()+",")
 	status := func() string { return h.mustRun("", shopStatus...) }

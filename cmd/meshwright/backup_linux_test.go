@@ -25,7 +25,7 @@ func TestBackupToPipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer reader.Close()
-	got := meshwright("", nil, "admin", "backup", "-o", pipe, "--server", startServer(t, 200, "application/octet-stream", whole))
+	got := meshwright("", nil, "admin", "backup", "--out", pipe, "--server", startServer(t, 200, "application/octet-stream", whole))
 	if d := cmp.Diff(result{}, got); d != "" {
 		t.Errorf("backup (-want +got):\n%s", d)
 	}

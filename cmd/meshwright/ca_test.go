@@ -55,7 +55,7 @@ func TestMeshCANeedsKeyOnAllMembers(t *testing.T) {
 	backup := filepath.Join(dir, "with-ca.backup")
 	other := &testHub{t: t, node: mustStart(t, func(c *node.Config) { c.EncryptionKeyFile = keyFile })}
 	other.mustRun("", "admin", "ca", "init", "--root", filepath.Join(dir, "other.pem"))
-	other.mustRun("", "admin", "backup", "-o", backup)
+	other.mustRun("", "admin", "backup", "--out", backup)
 
 	keylessAddr, addr := process.FreeAddr(t), process.FreeAddr(t)
 	mustStart(t, func(c *node.Config) { c.RaftAddr = keylessAddr })

@@ -51,11 +51,11 @@ func (h *testHub) checkRequests(want ...response.JoinRequest) {
 	h.t.Helper()
 	var got response.JoinRequests
 	h.mustGet(&got, "cluster", "requests")
-	for i, r := range got.Requests {
-		got.Requests[i].Reason = variableText.ReplaceAllString(r.Reason, "*")
+	for i, r := range got.Items {
+		got.Items[i].Reason = variableText.ReplaceAllString(r.Reason, "*")
 	}
 	ignored := cmpopts.IgnoreFields(response.JoinRequest{}, "Address", "Since")
-	if diff := cmp.Diff(response.JoinRequests{Requests: want, Total: len(want)}, got, ignored, cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(response.JoinRequests{Items: want, Total: len(want)}, got, ignored, cmpopts.EquateEmpty()); diff != "" {
 		h.t.Errorf("the join requests (-want +got):\n%s", diff)
 	}
 }
@@ -222,9 +222,9 @@ func TestSharedToken(t *testing.T) {
 	h := startHub(t)
 	script := h.mustRun("", "cluster", "add", "--shared", "--label", "tier=shop", "--region", "north", "--zone", "north-1", "--trust-domain-suffix", "shops.example")
 	h.checkScript("shared.sh", script)
-	var tokens []response.SharedToken
+	var tokens response.List[response.SharedToken]
 	h.mustGet(&tokens, "cluster", "tokens")
-	id := tokens[0].ID
+	id := tokens.Items[0].ID
 	const reason = "an agent with a shared token needs approval"
 
 	dir := t.TempDir()
@@ -261,7 +261,7 @@ func TestSharedToken(t *testing.T) {
 	backup := filepath.Join(t.TempDir(), "backup")
 	late := h.startWithToken(t.TempDir(), tokenOf(script, "shop-9"))
 	key = late.waitForKey()
-	h.mustRun("", "admin", "backup", "-o", backup)
+	h.mustRun("", "admin", "backup", "--out", backup)
 	h.mustRun("", "cluster", "tokens", "revoke", id)
 	store, err := storeID(h.url())
 	if err != nil {
@@ -369,7 +369,7 @@ func TestRestoredAuthority(t *testing.T) {
 	t.Parallel()
 	h, backup := startHub(t), filepath.Join(t.TempDir(), "backup")
 	old := h.joinAgent()
-	h.mustRun("", "admin", "backup", "-o", backup)
+	h.mustRun("", "admin", "backup", "--out", backup)
 	h.stop()
 	h.dataDir = t.TempDir()
 	h.start()

@@ -249,7 +249,7 @@ func TestExitCodes(t *testing.T) {
 		"unavailable":           {[]string{"status", "--server", startServer(t, 503, problemJSON, `{"title":"x","outcome":"unknown"}`)}, cli.ExitUnreachable, "It is safe to run the same command again"},
 		"no server":             {[]string{"status", "--server", "http://" + process.FreeAddr(t)}, cli.ExitUnreachable, "Start a hub with `meshwright server`"},
 		"timeout":               {[]string{"status", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, silent},
-		"silent backup":         {[]string{"admin", "backup", "-o", "-", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "no data was transferred within --timeout"},
+		"silent backup":         {[]string{"admin", "backup", "--out", "-", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "no data was transferred within --timeout"},
 		"no timeout":            {[]string{"admin", "backup", "--timeout", "0s"}, cli.ExitUsage, "--timeout must be greater than 0"},
 		"timeout is no value":   {[]string{"status", "--timeout", "soon"}, cli.ExitUsage, "--timeout"},
 	} {

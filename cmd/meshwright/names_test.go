@@ -52,7 +52,7 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"", "status service shop/prod/none", 1},
 		{"", "wait service catalog --timeout 1ms", 1},
 		{"", "doctor shop-10", 1},
-		{"", "why frontend catalog --on shop-10", 81},
+		{"", "why frontend catalog --cluster shop-10", 81},
 		{"", "cluster analyze", 0},
 		{"", "bundle shop-2 -o table", 0},
 		{"", "bundle revisions shop-2", 0},

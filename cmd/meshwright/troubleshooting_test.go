@@ -387,7 +387,7 @@ func provokePausedUpdate(t *testing.T) {
 	r := h.startAgent(h.joinAgent(), nil)
 	waitForPage(t, r.url+"/status", `"connected":true`)
 	backup := filepath.Join(t.TempDir(), "backup")
-	h.mustRun("", "admin", "backup", "-o", backup)
+	h.mustRun("", "admin", "backup", "--out", backup)
 	h.mustRun("", "delete", "--cascade", exampleGroup)
 	waitForPage(t, r.url+"/status", `"resources":0`)
 	restored := h.rebuild(backup)

@@ -264,7 +264,7 @@ func (s *whySession) callers(service string) {
 	s.decode("--callers "+service, &table)
 	for _, row := range table.Callers {
 		for _, cluster := range response.ExpandClusters(row.Clusters, table.ClusterGroups) {
-			question := fmt.Sprintf("%s %s --on %s --port %d", row.Client, service, cluster, row.Port)
+			question := fmt.Sprintf("%s %s --cluster %s --port %d", row.Client, service, cluster, row.Port)
 			if e := s.check(question, fmt.Sprint(row.Verdict, " ", row.Cause)); e.Message != row.Message || e.Identity != row.Identity {
 				s.t.Errorf("why %s says %+v, and the table %+v", question, e.Outcome, row)
 			}
@@ -273,7 +273,7 @@ func (s *whySession) callers(service string) {
 	for _, call := range []string{"admin center", "catalog center", "frontend shop-1", "till shop-1", "stock shop-2"} {
 		app, cluster, _ := strings.Cut(call, " ")
 		var e response.Explanation
-		s.decode(app+" "+service+" --on "+cluster, &e)
+		s.decode(app+" "+service+" --cluster "+cluster, &e)
 		if e.Verdict == response.VerdictAllowed && !slices.ContainsFunc(table.Callers, func(row response.CallerAccess) bool { return row.Client == e.Client }) {
 			s.t.Errorf("%s may call %s, and the table lacks it", app, service)
 		}
@@ -296,7 +296,7 @@ func TestWhyNewcomer(t *testing.T) {
 	s.ask("frontend catalog DELETE /items/7", "unknown NotAcknowledged")
 	s.callers("catalog")
 	for _, mistake := range []string{
-		"frontend --port 80", "fronted", "frontend catalog GET", "--callers frontend catalog", "frontend catalgo", "fronted catalog", "frontend catalog --on shop-9",
+		"frontend --port 80", "fronted", "frontend catalog GET", "--callers frontend catalog", "frontend catalgo", "fronted catalog", "frontend catalog --cluster shop-9",
 		"frontend catalog --port 81", "frontend catalog GET items", "frontend catalog * /", "test/frontend catalog", "* catalog",
 	} {
 		if got := s.print(mistake); got.Code != cli.ExitUsage && got.Code != cli.ExitRefused || got.Stdout != "" {
@@ -324,7 +324,7 @@ func TestWhyAccess(t *testing.T) {
 	s.check("frontend catalog GET /items/7", "allowed Client")
 	s.check("till catalog POST /refunds", "refused NoMatchingRule")
 	s.ask("till catalog POST /*", "refused NoMatchingRule")
-	s.ask("cart catalog --on shop-1", "refused ClientNotPlaced")
+	s.ask("cart catalog --cluster shop-1", "refused ClientNotPlaced")
 	s.callers("catalog")
 
 	s.deliver(`Client catalog/frontend: {allow: [GET /items/*, "GET *.png", "PUT /carts/{*}/lines/{**}", POST /pay], deny: [{name: secret, paths: [/items/secret], methods: [GET]}]}`)
@@ -572,7 +572,7 @@ func TestWhyApp(t *testing.T) {
 	list("frontend", 81)
 	s.deliver(`ExternalService maps: {app: frontend, host: maps.example.com, port: 443, protocol: HTTPS}
 Service admin: {ports: [{port: 80, protocol: HTTP}, {port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /]}]}`)
-	list("frontend --on shop-1", 0)
+	list("frontend --cluster shop-1", 0)
 	list("catalog", 81)
 	s.deliver("Service stock: {port: 80, protocol: HTTP, clients: [frontend]}")
 	list("frontend", 80)
@@ -623,7 +623,7 @@ func TestWhySeveralClusters(t *testing.T) {
 	s.write("Client catalog/frontend: {allow: [PUT /items/*]}")
 	s.confirm("center", "shop-1")
 	s.ask(read, "unknown DiffersByCluster")
-	s.check(read+" --on shop-1", "refused NoMatchingRule")
+	s.check(read+" --cluster shop-1", "refused NoMatchingRule")
 	if e := s.check("frontend catalog", "unknown DependsOnRequest"); e.Message != "the allowed requests differ by cluster" {
 		t.Errorf("without a request, the answer is %q", e.Message)
 	}

@@ -9,7 +9,7 @@ import (
 
 // ApplySets returns the status of all apply sets that the caller may read, ordered by name.
 func (c *Client) ApplySets(ctx context.Context) ([]response.ApplySet, error) {
-	var list response.ApplySetList
+	var list response.List[response.ApplySet]
 	err := c.Get(ctx, "/v2/apply-sets", nil, &list)
 	return list.Items, err
 }

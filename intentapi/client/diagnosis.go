@@ -14,7 +14,6 @@ func (c *Client) Diagnosis(ctx context.Context, cluster intent.Path) (diagnosis 
 }
 
 // GatewayAddresses compares the gateway addresses that agents report with the cluster records, ordered by cluster.
-func (c *Client) GatewayAddresses(ctx context.Context) (gateways []response.GatewayAddresses, err error) {
-	err = c.Get(ctx, "/v2/gateway-addresses", nil, &gateways)
-	return gateways, err
+func (c *Client) GatewayAddresses(ctx context.Context) ([]response.GatewayAddresses, error) {
+	return getList[response.GatewayAddresses](ctx, c, "/v2/gateway-addresses", nil)
 }

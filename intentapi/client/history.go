@@ -62,11 +62,11 @@ func getPages[E any](ctx context.Context, c *Client, path string, query url.Valu
 		if err != nil {
 			return nil, nil, err
 		}
-		var page []E
+		var page response.List[E]
 		if hasNext, err = readPage(resp, query, &page); err != nil {
 			return nil, nil, err
 		}
-		all = append(all, page...)
+		all = append(all, page.Items...)
 		for _, header := range resp.Header.Values("Warning") {
 			if text, err := strconv.Unquote(strings.TrimPrefix(header, "299 - ")); err == nil {
 				warnings = append(warnings, text)
@@ -101,4 +101,11 @@ func readPage(resp *http.Response, query url.Values, page any) (hasNext bool, er
 	}
 	query.Set("continue", next.Query().Get("continue"))
 	return true, nil
+}
+
+// getList returns the items of a list that has only one page.
+func getList[E any](ctx context.Context, c *Client, path string, query url.Values) ([]E, error) {
+	var list response.List[E]
+	err := c.Get(ctx, path, query, &list)
+	return list.Items, err
 }

@@ -73,9 +73,8 @@ func (c *Client) postForToken(ctx context.Context, path string, query url.Values
 }
 
 // SharedTokens describes all shared tokens.
-func (c *Client) SharedTokens(ctx context.Context) (tokens []response.SharedToken, err error) {
-	err = c.Get(ctx, string(intent.SharedTokensPath), nil, &tokens)
-	return tokens, err
+func (c *Client) SharedTokens(ctx context.Context) ([]response.SharedToken, error) {
+	return getList[response.SharedToken](ctx, c, string(intent.SharedTokensPath), nil)
 }
 
 // RevokeSharedToken revokes a shared token and the join requests that use it.

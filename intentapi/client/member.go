@@ -8,9 +8,8 @@ import (
 )
 
 // Members returns the members of the store.
-func (c *Client) Members(ctx context.Context) (members []intent.Member, err error) {
-	err = c.Get(ctx, "/v2/members", nil, &members)
-	return members, err
+func (c *Client) Members(ctx context.Context) ([]intent.Member, error) {
+	return getList[intent.Member](ctx, c, "/v2/members", nil)
 }
 
 // PromoteMember promotes a read replica to a voter.

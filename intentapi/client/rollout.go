@@ -14,9 +14,8 @@ import (
 const rolloutsPath = "/v2/rollouts"
 
 // Rollouts returns the latest rollouts that the caller may read, the newest first.
-func (c *Client) Rollouts(ctx context.Context) (all []response.Rollout, err error) {
-	err = c.Get(ctx, rolloutsPath, nil, &all)
-	return all, err
+func (c *Client) Rollouts(ctx context.Context) ([]response.Rollout, error) {
+	return getList[response.Rollout](ctx, c, rolloutsPath, nil)
 }
 
 // Rollout returns the named rollout, with the states of its clusters.

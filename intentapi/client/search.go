@@ -17,13 +17,12 @@ type SearchOptions struct {
 }
 
 // Search returns up to o.Limit objects that match r and that the caller may read.
-func (c *Client) Search(ctx context.Context, r document.Reference, o SearchOptions) (found []response.FoundObject, err error) {
+func (c *Client) Search(ctx context.Context, r document.Reference, o SearchOptions) ([]response.FoundObject, error) {
 	query := newQuery(map[string]string{
 		"kind": string(r.Kind), "name": r.Name, "project": r.Project, "group": r.Group,
 		"match": o.Match, "absent": strconv.FormatBool(o.IncludesAbsent), "limit": strconv.Itoa(o.Limit),
 	})
-	err = c.Get(ctx, "/v2/objects", query, &found)
-	return found, err
+	return getList[response.FoundObject](ctx, c, "/v2/objects", query)
 }
 
 // Resolve returns the path of the one object that a reference matches. The error has the status 404 if there is no

@@ -186,7 +186,7 @@ Analysis:
       items:
         $ref: '#/components/schemas/Finding'
       type: array
-    leftOut:
+    omitted:
       type: integer
       description: The number of clusters that were skipped because there are too many objects. Analyze these clusters individually.
     clusterGroups:
@@ -310,12 +310,10 @@ ApplySetList:
       items:
         $ref: '#/components/schemas/ApplySet'
       type: array
-      description: Ordered by name.
   additionalProperties: false
   type: object
   required:
     - items
-  description: ApplySetList is the response to GET /v2/apply-sets.
 ApplySetState:
   type: string
   enum:
@@ -512,6 +510,16 @@ BundleRevision:
     - hash
     - objects
   description: BundleRevision is a revision at which a cluster's bundle changed.
+BundleRevisionList:
+  properties:
+    items:
+      items:
+        $ref: '#/components/schemas/BundleRevision'
+      type: array
+  additionalProperties: false
+  type: object
+  required:
+    - items
 Call:
   properties:
     from:
@@ -1792,7 +1800,7 @@ FailingService:
     project:
       type: string
       description: The project that has reported the failures, which may be a client's.
-    isOutage:
+    outage:
       type: boolean
       description: Whether calls have an outage in at least half of the callers' or the servers' clusters, which is worth a page.
     callers:
@@ -1809,7 +1817,7 @@ FailingService:
   required:
     - service
     - project
-    - isOutage
+    - outage
     - callers
     - servers
     - cluster
@@ -2134,6 +2142,16 @@ FoundObject:
     - path
     - kind
   description: FoundObject is a search result.
+FoundObjectList:
+  properties:
+    items:
+      items:
+        $ref: '#/components/schemas/FoundObject'
+      type: array
+  additionalProperties: false
+  type: object
+  required:
+    - items
 GatewayAddresses:
   properties:
     cluster:
@@ -2168,6 +2186,16 @@ GatewayAddresses:
     - gateway
     - state
   description: GatewayAddresses compares the addresses in a cluster record with those that the cluster's agent last reported, for one east-west or ingress gateway.
+GatewayAddressesList:
+  properties:
+    items:
+      items:
+        $ref: '#/components/schemas/GatewayAddresses'
+      type: array
+  additionalProperties: false
+  type: object
+  required:
+    - items
 GraphSize:
   properties:
     boxes:
@@ -2279,6 +2307,16 @@ HistoryEntry:
     - path
     - effect
   description: HistoryEntry is one change to one object. Before and After are set only for the kinds that users write.
+HistoryEntryList:
+  properties:
+    items:
+      items:
+        $ref: '#/components/schemas/HistoryEntry'
+      type: array
+  additionalProperties: false
+  type: object
+  required:
+    - items
 Hop:
   properties:
     kind:
@@ -2530,7 +2568,7 @@ JoinRequest:
   description: JoinRequest is a request from an agent that the hub refuses until an admin approves it.
 JoinRequests:
   properties:
-    requests:
+    items:
       items:
         $ref: '#/components/schemas/JoinRequest'
       type: array
@@ -2540,7 +2578,7 @@ JoinRequests:
   additionalProperties: false
   type: object
   required:
-    - requests
+    - items
     - total
   description: JoinRequests is a list of join requests, ordered by cluster.
 JoinToken:
@@ -2590,6 +2628,16 @@ Lag:
   required:
     - types
   description: Lag is how far a cluster is behind its current configuration.
+LeaseList:
+  properties:
+    items:
+      items:
+        $ref: '#/components/schemas/Lease'
+      type: array
+  additionalProperties: false
+  type: object
+  required:
+    - items
 Level:
   type: string
   enum:
@@ -2668,6 +2716,16 @@ Login:
     - clientId
     - scopes
   description: Login describes how users sign in with OpenID Connect. The resulting ID token is their credential.
+MemberList:
+  properties:
+    items:
+      items:
+        $ref: '#/components/schemas/Member'
+      type: array
+  additionalProperties: false
+  type: object
+  required:
+    - items
 MeshCA:
   properties:
     expiresAt:
@@ -3139,7 +3197,7 @@ Quarantine:
         $ref: '#/components/schemas/ExposedKey'
       type: array
       description: The private keys in all intents whose apps have run on the cluster, as far back as the history goes.
-    hasAllKeys:
+    keysComplete:
       type: boolean
       description: Whether `keys` is complete, because the history goes back to the cluster's registration.
     warnings:
@@ -3162,7 +3220,7 @@ Quarantine:
     - cluster
     - since
     - keys
-    - hasAllKeys
+    - keysComplete
     - warnings
   description: Quarantine describes a quarantined cluster, and the work that remains for its admin.
 Refusal:
@@ -3558,6 +3616,16 @@ RolloutEvent:
     - revision
     - at
   description: RolloutEvent is an action that was taken.
+RolloutList:
+  properties:
+    items:
+      items:
+        $ref: '#/components/schemas/Rollout'
+      type: array
+  additionalProperties: false
+  type: object
+  required:
+    - items
 RolloutPhase:
   type: string
   enum:
@@ -3888,6 +3956,16 @@ SharedToken:
     - provider
     - expiresAt
   description: SharedToken describes a join token that many clusters can use.
+SharedTokenList:
+  properties:
+    items:
+      items:
+        $ref: '#/components/schemas/SharedToken'
+      type: array
+  additionalProperties: false
+  type: object
+  required:
+    - items
 SyncCondition:
   properties:
     state:

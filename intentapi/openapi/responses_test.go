@@ -25,7 +25,7 @@ var responseBodies = []any{
 	response.Acceptance{},
 	response.Analysis{},
 	response.AppCalls{},
-	response.ApplySetList{},
+	response.ApplySet{},
 	response.Approvals{},
 	response.AuditedCalls{},
 	response.BundleReport{},
@@ -59,6 +59,9 @@ var responseBodies = []any{
 	response.Traffic{},
 	response.Transaction{},
 }
+
+// listItems names the schemas of the items of each [response.List].
+var listItems = []string{"ApplySet", "BundleRevision", "FoundObject", "GatewayAddresses", "HistoryEntry", "Lease", "Member", "Rollout", "SharedToken"}
 
 // schemaNames renames the types whose Go names are taken, or are unclear without their package.
 var schemaNames = map[reflect.Type]string{
@@ -122,6 +125,11 @@ func TestResponseSchemas(t *testing.T) {
 		}
 	}
 	splitCondition(schemas, enums["response.State"])
+	for _, item := range listItems {
+		list := &jsonschema.Schema{Type: "object", Properties: jsonschema.NewProperties(), Required: []string{"items"}, AdditionalProperties: jsonschema.FalseSchema}
+		list.Properties.Set("items", &jsonschema.Schema{Type: "array", Items: &jsonschema.Schema{Ref: schemaPrefix + item}})
+		schemas[item+"List"] = list
+	}
 	schemas["DocumentList"].Properties.Value("items").Items.Ref = schemaPrefix + "Document"
 	schemas["DocumentList"].Properties.Value("warnings").ReadOnly = true // the list is also a request body
 	schemas["DocumentEvent"].Properties.Value("document").Ref = schemaPrefix + "Document"

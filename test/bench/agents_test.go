@@ -191,9 +191,9 @@ func (c *connectedChain) measureChanges() {
 		c.node.Run(c, meshwright.EMCODoc(emco.URLOf(op.Path), c.body(op)), "apply", "-f", "-", "--rollout", strategy)
 		c.shops.Wait(c, c.changes)
 		wait.Every(c, time.Second, 3*time.Minute, "the rollout to end", func() error {
-			var rollouts []response.Rollout
-			if c.check(json.Unmarshal([]byte(c.send("GET", c.node.URL()+"/v2/rollouts", "")), &rollouts)); rollouts[0].Phase != waves.Succeeded {
-				return fmt.Errorf("its phase is %s", rollouts[0].Phase)
+			var rollouts response.List[response.Rollout]
+			if c.check(json.Unmarshal([]byte(c.send("GET", c.node.URL()+"/v2/rollouts", "")), &rollouts)); rollouts.Items[0].Phase != waves.Succeeded {
+				return fmt.Errorf("its phase is %s", rollouts.Items[0].Phase)
 			}
 			return nil
 		})

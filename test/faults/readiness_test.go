@@ -111,7 +111,7 @@ func TestReadinessInPartitions(t *testing.T) {
 	if out := s.Nodes[2].Run(t, "", "admin", "members"); strings.Count(out, "unreachable") != 2 || !strings.Contains(out, "no contact with a leader since") {
 		t.Errorf("members without a majority:\n%s", out)
 	}
-	s.Nodes[2].Run(t, "", "admin", "backup", "-o", filepath.Join(t.TempDir(), "backup"))
+	s.Nodes[2].Run(t, "", "admin", "backup", "--out", filepath.Join(t.TempDir(), "backup"))
 
 	s.Unblock()
 	s.waitForProbes(t, readyNode, readyNode, readyNode)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
@@ -133,8 +134,9 @@ func (s *Store) Members(node int) ([]intent.Member, error) {
 	if err != nil || status != http.StatusOK {
 		return nil, fmt.Errorf("%d %s %w", status, answer, err)
 	}
-	var members []intent.Member
-	return members, json.Unmarshal(answer, &members)
+	var members response.List[intent.Member]
+	err = json.Unmarshal(answer, &members)
+	return members.Items, err
 }
 
 // Leader waits until the given nodes agree on the leader, and returns its number.

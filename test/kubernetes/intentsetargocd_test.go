@@ -87,7 +87,7 @@ func (r *argoRepository) renameSet(t *testing.T) {
 
 // restoreHub replaces the hub with a backup that lacks the last commit, which is a revocation.
 func (r *argoRepository) restoreHub(t *testing.T) {
-	r.shell.Exec(t, "meshwright admin backup -o old.backup")
+	r.shell.Exec(t, "meshwright admin backup --out old.backup")
 	revoked := edit(r.catalog, ", till", "")
 	r.writeSet(t, "team", "checkout", "", revoked)
 	r.push(t)
@@ -97,7 +97,7 @@ func (r *argoRepository) restoreHub(t *testing.T) {
 	r.hub.AddFlags("--data-dir", t.TempDir())
 	r.hub.Launch(t)
 	r.hub.WaitReady(t)
-	r.shell.Exec(t, `meshwright admin restore --store $(meshwright admin backup -o empty.backup | awk '{print $NF}') old.backup`)
+	r.shell.Exec(t, `meshwright admin restore --store $(meshwright admin backup --out empty.backup | awk '{print $NF}') old.backup`)
 	r.expect(t, "team", "shop/checkout", setStatus{
 		"Drifted", "0/2",
 		"the hub has another apply of this set, at revision N by " + userPrefix + "shop:intents. To apply the files again, change spec.message",

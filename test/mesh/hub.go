@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -59,12 +60,12 @@ func (m *Mesh) CutOffFirstNode(t testing.TB) {
 func (m *Mesh) Nodes(t testing.TB) (nodes []*meshwright.Node) {
 	t.Helper()
 	poll(t, "the hub to have a leader", func() error {
-		var members []struct {
+		var members response.List[struct {
 			Address string
 			Leader  bool
-		}
+		}]
 		m.Hub.Get(t, "/v2/members", &members)
-		for _, member := range members {
+		for _, member := range members.Items {
 			i := slices.IndexFunc(m.nodes, func(node *meshwright.Node) bool { return node.RaftAddr() == member.Address })
 			if member.Leader && !m.nodes[i].HasExited() {
 				nodes = slices.Concat(m.nodes[i:], m.nodes[:i])

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
@@ -119,12 +120,12 @@ func findLeader(t testing.TB, nodes []*meshwright.Node, ask int) int {
 	t.Helper()
 	leader := -1
 	wait.Until(t, "a leader", func() error {
-		var members []struct {
+		var members response.List[struct {
 			Address string
 			Leader  bool
-		}
+		}]
 		nodes[ask].Get(t, "/v2/members", &members)
-		for _, m := range members {
+		for _, m := range members.Items {
 			if i := slices.IndexFunc(nodes, func(n *meshwright.Node) bool { return n.RaftAddr() == m.Address }); m.Leader && !nodes[i].HasExited() {
 				leader = i
 				return nil

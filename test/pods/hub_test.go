@@ -42,7 +42,7 @@ func (f *fleet) growHub(t *testing.T) {
 	h.shell.Exec(t, "sed -i 's/nodePort: .*/nodePort: 0/' hub/values.yaml")
 	h.shell.Run(t, h.block(t, "--change-address").Commands[1])
 	// Backup and restore must work with the read-only root file system.
-	h.shell.Exec(t, "meshwright admin backup -o first.backup && meshwright admin restore --dry-run first.backup")
+	h.shell.Exec(t, "meshwright admin backup --out first.backup && meshwright admin restore --dry-run first.backup")
 }
 
 func (h *hub) assignAddresses(t *testing.T) {

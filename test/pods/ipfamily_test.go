@@ -74,7 +74,7 @@ const (
 	asStranger = "kubectl exec stranger -- curl -sSg --max-time 5 "
 	asFrontend = inSample + "exec deployment/frontend -- curl -sSf --max-time 20 "
 
-	whyStranger = "meshwright why '*' catalog GET /items --on shop-1 -o json"
+	whyStranger = "meshwright why '*' catalog GET /items --cluster shop-1 -o json"
 )
 
 // catalogURLs returns a URL for each address of the catalog's pod.

@@ -47,7 +47,7 @@ func TestEndpointWithoutSidecar(t *testing.T) {
 			})
 		}
 		mesh.Await(t, "why to agree with "+step.fields, func() error {
-			answer, err := m.Hub.TryRun(t, "", strings.Fields(mesh.Expand(t, "why ${NS}/prod/frontend ${NS}/prod/catalog --on a"))...)
+			answer, err := m.Hub.TryRun(t, "", strings.Fields(mesh.Expand(t, "why ${NS}/prod/frontend ${NS}/prod/catalog --cluster a"))...)
 			if err == nil && strings.Contains(answer, "but plain text to any endpoint that is not in the mesh") == step.insists {
 				return fmt.Errorf("it says %s", answer)
 			}

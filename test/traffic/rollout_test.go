@@ -149,7 +149,7 @@ func TestKeptHost(t *testing.T) {
 		web.Expect(t, http.StatusOK, "GET", mesh.Expand(t, url))
 		wait.Within(t, detectionLimit, "why to blame the Host header on "+c.Name, func() error {
 			web.Call("GET", mesh.Expand(t, url), "Host: shop.example.com")
-			out, _ := s.mesh.Hub.TryRun(t, "", "why", "web", "--on", c.Name)
+			out, _ := s.mesh.Hub.TryRun(t, "", "why", "web", "--cluster", c.Name)
 			if !strings.Contains(out, mesh.Expand(t, "GET / requests from web to ${NS}/catalog:8080")) || !strings.Contains(out, "Host header does not name the service") {
 				return fmt.Errorf("it says:\n%s", out)
 			}

@@ -152,7 +152,7 @@ func TestSideEffects(t *testing.T) {
 			if strings.Contains(plan, "only its declared ports") != setting.cutsOtherPorts {
 				t.Errorf("the plan is wrong about the other ports:\n%s", plan)
 			}
-			answer, _ := m.Hub.TryRun(t, "", "why", "web", host+":15672", "--on", "a")
+			answer, _ := m.Hub.TryRun(t, "", "why", "web", host+":15672", "--cluster", "a")
 			if strings.Contains(answer, "Add an ExternalService for port 15672") != setting.cutsOtherPorts {
 				t.Errorf("why is wrong about another port:\n%s", answer)
 			}

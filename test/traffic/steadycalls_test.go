@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
@@ -66,10 +67,10 @@ func TestSteadyCalls(t *testing.T) {
 	move := func(cluster string) func() {
 		return func() {
 			m.Apply(t, placeOn(cluster), "--rollout", testfile.Write(t, t.TempDir()+"/strategy.yaml", "waves: [{percent: 100}]"))
-			var rollouts []struct{ Name, Phase string }
+			var rollouts response.List[struct{ Name, Phase string }]
 			mesh.Await(t, "the rollout to succeed", func() error {
 				m.Hub.Get(t, "/v2/rollouts", &rollouts)
-				for _, r := range rollouts {
+				for _, r := range rollouts.Items {
 					if r.Phase != "Succeeded" {
 						return fmt.Errorf("the rollouts are %v", rollouts)
 					}

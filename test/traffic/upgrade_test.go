@@ -60,7 +60,7 @@ func TestUpgrade(t *testing.T) {
 	before := bundles(m.Hub)
 
 	backup := filepath.Join(t.TempDir(), "upgrade.backup")
-	m.Hub.Run(t, "", "admin", "backup", "-o", backup)
+	m.Hub.Run(t, "", "admin", "backup", "--out", backup)
 	if diff := cmp.Diff(renderBackup(t, old, backup), renderBackup(t, next, backup)); diff != "" {
 		t.Errorf("the preview shows changes (-old +new):\n%s", diff)
 	}

@@ -49,7 +49,7 @@ func Check(run CLI, call Call, status int) (response.Explanation, error) {
 }
 
 func ask(run CLI, call Call) (answer response.Explanation, _ error) {
-	output, err := run("why", call.Client, call.Service, call.Method, call.Path, "--on", call.Cluster, "-o", "json")
+	output, err := run("why", call.Client, call.Service, call.Method, call.Path, "--cluster", call.Cluster, "-o", "json")
 	code := 0
 	if exit := new(exec.ExitError); errors.As(err, &exit) {
 		code = exit.ExitCode()

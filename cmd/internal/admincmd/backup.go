@@ -35,14 +35,14 @@ func newBackup(conn *cli.Connection) *cobra.Command {
 		Use:   "backup",
 		Short: "Write a backup of the store to a file",
 		Long:  backupLong,
-		Example: "  meshwright admin backup -o monday.backup\n" +
-			"  meshwright admin backup -o - | ssh vault 'cat > monday.backup'",
+		Example: "  meshwright admin backup --out monday.backup\n" +
+			"  meshwright admin backup --out - | ssh vault 'cat > monday.backup'",
 		Args: cobra.NoArgs,
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			return backUp(cmd.Context(), c, file, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		}),
 	}
-	cmd.Flags().StringVarP(&file, "output", "o", "",
+	cmd.Flags().StringVar(&file, "out", "",
 		"The `file` to write, or - for standard output. Defaults to meshwright-rREVISION.backup in the current directory.")
 	return conn.AddTo(cmd)
 }

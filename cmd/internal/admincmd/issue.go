@@ -71,7 +71,7 @@ func newIssue(conn *cli.Connection) *cobra.Command {
 		"The `role` to grant: viewer, editor, installer, cluster or admin.")
 	flags.StringVar(&i.role.Project, "project", "", "The `project` of a viewer or an editor, or * for all projects.")
 	flags.StringVar(&i.role.Cluster, "cluster", "", "The `cluster` of the roles installer and cluster.")
-	flags.StringVarP(&i.output, "output", "o", "", "The `directory` to write. Defaults to NAME.")
+	flags.StringVar(&i.output, "out", "", "The `directory` to write. Defaults to NAME.")
 	return conn.AddTo(cmd)
 }
 
@@ -181,7 +181,7 @@ func (i *issuer) readPrevious(files keyDir, name string) (*x509.Certificate, err
 			return previous, nil
 		}
 	}
-	return nil, cli.Usagef("%s is not empty, and has no certificate that this hub has issued to %s: specify another --output",
+	return nil, cli.Usagef("%s is not empty, and has no certificate that this hub has issued to %s: specify another --out",
 		i.output, name)
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 )
 
 // Format is the value of -o.
@@ -70,8 +72,8 @@ func AddFormatFlag(cmd *cobra.Command, f *Format, usage string, formats ...Forma
 	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(flag.names, cobra.ShellCompDirectiveNoFileComp))
 }
 
-// PrintValue prints value in format f. In YAML, a list is printed as a stream of documents. For a table,
-// PrintValue calls writeRows, which should use [WriteRow].
+// PrintValue prints value in format f. A list of documents is printed as a stream in YAML, and as a List in JSON. Any other
+// list is printed as the items of an object, as in the REST API. For a table, PrintValue calls writeRows, which should use [WriteRow].
 func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) error {
 	switch f {
 	case FormatTable, FormatWide:
@@ -81,7 +83,7 @@ func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) e
 		encoder := json.NewEncoder(&out)
 		encoder.SetEscapeHTML(false)
 		encoder.SetIndent("", "  ")
-		if err := encoder.Encode(value); err != nil {
+		if err := encoder.Encode(asObject(value)); err != nil {
 			return fmt.Errorf("encode the response as JSON: %w", err)
 		}
 		_, err := out.WriteTo(w)
@@ -89,7 +91,7 @@ func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) e
 	}
 	values, isList := value.([]map[string]any)
 	if !isList {
-		return printYAML(w, value)
+		return printYAML(w, asObject(value))
 	}
 	for i, v := range values {
 		if i > 0 {
@@ -100,6 +102,25 @@ func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) e
 		}
 	}
 	return nil
+}
+
+// asObject wraps a list in an object, and returns other values unchanged.
+func asObject(value any) any {
+	switch value := value.(type) {
+	case json.RawMessage:
+		return value
+	case []map[string]any:
+		return response.DocumentList{Kind: "List", Items: response.ListOf(value).Items}
+	}
+	list := reflect.ValueOf(value)
+	if list.Kind() != reflect.Slice {
+		return value
+	}
+	var items []any
+	for _, item := range list.Seq2() {
+		items = append(items, item.Interface())
+	}
+	return response.ListOf(items)
 }
 
 func printYAML(w io.Writer, value any) error {

@@ -36,8 +36,8 @@ func newRequests(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), f, list, func(w io.Writer) {
-				writeJoinRequests(w, list.Requests)
-				if more := list.Total - len(list.Requests); more > 0 {
+				writeJoinRequests(w, list.Items)
+				if more := list.Total - len(list.Items); more > 0 {
 					fmt.Fprintf(w, "and %d more\n", more)
 				}
 			})

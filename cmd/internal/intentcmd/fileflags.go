@@ -19,10 +19,14 @@ type fileFlags struct {
 }
 
 func (f *fileFlags) addTo(cmd *cobra.Command) {
+	f.addInputTo(cmd)
+	cmd.Flags().BoolVar(&f.isStrict, "strict-emco", false,
+		"Reject files that contain unsupported EMCO documents, instead of skipping those documents.")
+}
+
+func (f *fileFlags) addInputTo(cmd *cobra.Command) {
 	cli.AddInputFlags(cmd, &f.input)
 	cmd.Flags().StringVar(&f.values, "values", "", "YAML `file` with values for the {{ .Name }} placeholders in the input files.")
-	cmd.Flags().BoolVar(&f.isStrict, "strict", false,
-		"Reject files that contain unsupported EMCO documents, instead of skipping those documents.")
 }
 
 // read reads the files, and prints the skipped directory entries to stderr.

@@ -59,10 +59,11 @@ func newValidate() *cobra.Command {
 			return report.print(cmd.OutOrStdout(), accepted, files.isStrict)
 		},
 	}
-	files.addTo(cmd)
+	files.addInputTo(cmd)
 	cmd.Flags().StringArrayVar(&acceptFiles, "accept-file", nil,
 		"A `file` with the NAME and OBJECT of one warning per line. These warnings are not errors, even with --strict.")
-	cmd.Flags().Lookup("strict").Usage = "Treat warnings, such as a misspelled app name, as errors, unless they only say that access is revoked. Reject EMCO documents that would be skipped."
+	cmd.Flags().BoolVar(&files.isStrict, "strict", false,
+		"Treat warnings, such as a misspelled app name, as errors, unless they only say that access is revoked. Reject EMCO documents that would be skipped.")
 	return cmd
 }
 

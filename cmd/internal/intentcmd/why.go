@@ -59,8 +59,8 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 		Use:   "why CLIENT [SERVICE [METHOD PATH]]",
 		Short: "Explain whether a call is allowed, and why",
 		Long:  whyLong,
-		Example: "  meshwright why frontend --on shop-2\n" +
-			"  meshwright why frontend catalog --on shop-2 GET /items/7\n" +
+		Example: "  meshwright why frontend --cluster shop-2\n" +
+			"  meshwright why frontend catalog --cluster shop-2 GET /items/7\n" +
 			"  meshwright why frontend http://catalog.shop:8080/items/7 DELETE\n" +
 			"  meshwright why frontend api.example.com:443\n" +
 			"  meshwright why --callers catalog\n" +
@@ -133,14 +133,14 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			return cli.VerdictError(e.Verdict)
 		},
 	}
-	cmd.Flags().StringVar(&q.Cluster, "on", "",
+	cmd.Flags().StringVar(&q.Cluster, "cluster", "",
 		"The `cluster` that the client calls from. With a service, it defaults to all of the client's clusters.")
 	cmd.Flags().IntVar(&q.Port, "port", 0, "The `port` of the service. Defaults to its main port.")
 	cmd.Flags().BoolVar(&listsCallers, "callers", false, "List who may call the service.")
 	conn.AddAtFlag(cmd)
 	cli.AddOutputFlag(cmd, &format, "The output format.")
 	// This fails only if the flag does not exist.
-	_ = cmd.RegisterFlagCompletionFunc("on", resolver.CompleteNames(intent.KindCluster))
+	_ = cmd.RegisterFlagCompletionFunc("cluster", resolver.CompleteNames(intent.KindCluster))
 	return resolver.AddTo(cmd)
 }
 
@@ -217,7 +217,7 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 
 	fmt.Fprintln(w)
 	if len(e.Callers) > 0 {
-		writeLine(w, "The call from %s (for another cluster, use --on):", intent.FormatClusters(e.Cluster))
+		writeLine(w, "The call from %s (for another cluster, use --cluster):", intent.FormatClusters(e.Cluster))
 	}
 	destinations, uneventful := splitDestinations(e)
 	writeHops(w, destinations)

@@ -336,7 +336,7 @@ func (s *subject) isAppPlaced() bool {
 // onlyCluster returns the cluster that the app is placed on. It returns an error unless there is exactly one.
 func (s *subject) onlyCluster() (intent.Path, error) {
 	if s.app.name == "" {
-		return "", intent.Errorf(intent.Malformed, "%s stands for an app on any cluster: specify a cluster with --on, or use --callers",
+		return "", intent.Errorf(intent.Malformed, "%s stands for an app on any cluster: specify a cluster with --cluster, or use --callers",
 			response.AnyClient)
 	}
 	clusters := s.clustersOf(s.known, &s.app)
@@ -345,12 +345,12 @@ func (s *subject) onlyCluster() (intent.Path, error) {
 	}
 	switch len(clusters) {
 	case 0:
-		return "", intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster with --on",
+		return "", intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster with --cluster",
 			s.app.fullName())
 	case 1:
 		return clusters[0], nil
 	}
-	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --on",
+	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --cluster",
 		s.app.name, listSome(natural.Sorted(clusterNames(clusters))))
 }
 

@@ -81,7 +81,7 @@ async function readChanges({ next, pending = [] }, signal) {
   const changes = [...pending];
   for (let pages = 0; next && pages < maxPages && groupChanges(changes).length <= minGroups; pages++) {
     const { body, headers } = await request(next, { signal });
-    changes.push(...body);
+    changes.push(...body.items);
     next = nextPage(headers);
   }
   const groups = groupChanges(changes);
@@ -141,8 +141,8 @@ export async function render({ main, query, signal }) {
     ({ revision } = fleet);
     await Promise.all([
       showsEarlier || reloadChanges(),
-      load(rollouts, '/v2/rollouts', signal, rolloutList),
-      load(members, '/v2/members', signal, (all) => table('Members of the store', ['Member', 'Role', 'State'], all.map(memberRow))),
+      load(rollouts, '/v2/rollouts', signal, ({ items }) => rolloutList(items)),
+      load(members, '/v2/members', signal, ({ items }) => table('Members of the store', ['Member', 'Role', 'State'], items.map(memberRow))),
       load(health, '/readyz', signal, () => h('p', `The store is healthy, at revision ${count(fleet.revision)}.`)),
       load(objects, '/v2/status', signal, objectCounts),
     ]);

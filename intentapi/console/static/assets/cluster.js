@@ -209,7 +209,7 @@ export async function render({ main, rest, signal }) {
   const loadHistory = async () => {
     const list = changes.lastElementChild;
     try {
-      const revisions = await get(`${path}/bundle/revisions?limit=20`, signal);
+      const { items: revisions } = await get(`${path}/bundle/revisions?limit=20`, signal);
       fill(list, revisions.length ? h('ol.history', revisions.map((revision, i) => revisionItem(name, revision, revisions[i + 1], signal))) : 'No earlier configurations are recorded.');
     } catch (error) {
       fill(list, `Earlier configurations can't be shown: ${error.message}.`);

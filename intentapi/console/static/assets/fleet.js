@@ -87,7 +87,7 @@ function watchRollouts(element, signal) {
     if (isLoading || !fleet.isLoaded || revision === fleet.revision) return;
     ({ revision } = fleet);
     isLoading = true;
-    const all = await get('/v2/rollouts', signal).catch(() => null); // main.js reports a lost connection
+    const all = await get('/v2/rollouts', signal).then(({ items }) => items, () => null); // main.js reports a lost connection
     isLoading = false;
     if (!all) {
       revision = null;

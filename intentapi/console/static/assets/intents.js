@@ -94,7 +94,7 @@ export const intentLink = (path, href = pageURL(path)) => h(href ? 'a' : 'span',
 
 /** Returns a drop-down list of all groups. Its value is a group's full name, or "" for all groups. */
 export async function groupSelect(selected, signal) {
-  const found = await get('/v2/objects?kind=Group&limit=500', signal);
+  const { items: found } = await get('/v2/objects?kind=Group&limit=500', signal);
   return h('select', { id: 'group' }, h('option', { value: '' }, 'All'),
     found.map(({ path }) => describePath(path).fullName).map((value) => h('option', { value, selected: value === selected }, value)));
 }

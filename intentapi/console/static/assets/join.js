@@ -57,7 +57,7 @@ async function addCluster({ name, labels = '', gateway, replace, ...spec }) {
   return script(body, body.registered ? `${shortName(name)} is registered.` : `${shortName(name)} was already registered, so its cluster record is unchanged.`);
 }
 
-function requestTable({ requests, total }, act, replace) {
+function requestTable({ items: requests, total }, act, replace) {
   if (!total) return h('p.faint', 'No agents are waiting for approval.');
   const rows = requests.map(({ cluster, key, reason, address, since, nameTaken, denied }) => {
     const path = `/v2/join-requests/${qualifiedName(cluster)}/${key}`;
@@ -90,7 +90,7 @@ export async function render({ main, signal }) {
     if (shown === JSON.stringify(lists)) return; // rendering again would take the focus from the buttons
     shown = JSON.stringify(lists);
     fill(requests, requestTable(lists[0], act, replace));
-    fill(tokens, tokenTable(lists[1], act));
+    fill(tokens, tokenTable(lists[1].items, act));
   };
   const showProblem = (error) => signal.aborted || fill(outcome, problem(error));
   const act = (send) => send().then(() => { fill(outcome); replace.checked = false; }).then(load).catch(showProblem);

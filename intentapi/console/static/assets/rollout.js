@@ -106,7 +106,7 @@ async function changeList({ changes, steps }, signal) {
   const [{ startRevision }] = steps;
   const describe = async ({ method, path }, i) => {
     const query = toQuery({ cascade: 'false', omitObjects: true, sinceRevision: startRevision - 1 });
-    const history = i < maxDescribed ? await get(`${path}/history?${query}`, signal).catch(() => []) : [];
+    const history = i < maxDescribed ? await get(`${path}/history?${query}`, signal).then(({ items }) => items, () => []) : [];
     const actions = history.filter((entry) => entry.revision === startRevision && entry.path === path).flatMap(actionsOf);
     if (!actions.length) return h('li', method === 'DELETE' ? 'Deleted the ' : 'Wrote the ', intentLink(path));
     return actions.map((action) => h('li', describeActions([action])));

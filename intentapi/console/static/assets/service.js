@@ -60,7 +60,7 @@ export async function render({ main, query, signal }) {
     part(delivery, async () => ({ ...await get(`${path}/status`, signal), revision: 0 }),
       (status) => [warningList(status.warnings.map(({ message }) => message)), deliveryPanel(status), objectsPanel(status, signal)]),
     part(changes, () => get(`/v2/history?${toQuery({ path: service, omitObjects: true, limit: 10 })}`, signal),
-      (entries) => entries.length > 0 && panel('Recent changes', h('ol.changes', changeItems(entries)))),
+      ({ items }) => items.length > 0 && panel('Recent changes', h('ol.changes', changeItems(items)))),
   ];
   await keepCurrent(async () => {
     await loadHead();
