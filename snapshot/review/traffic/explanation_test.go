@@ -460,3 +460,56 @@ spec:
 		}
 	}
 }
+
+// TestExplanationForInstanceName asks about the names that perClusterNames adds.
+func TestExplanationForInstanceName(t *testing.T) {
+	st := fleettest.ApplyDocuments(t, state.New(), `
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: shop}
+spec: {network: shop, gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.1]}]}
+---
+apiVersion: meshwright.io/v1
+kind: Cluster
+metadata: {name: dc}
+spec: {network: dc, gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.2]}]}
+---
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps: {metrics: {labels: {app: metrics}}}
+  placements: [{apps: [metrics], clusters: [dc, shop]}, {apps: [charts, web], clusters: [dc]}]
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: metrics, project: shop, group: prod}
+spec:
+  port: 80
+  protocol: HTTP
+  scope: fleet
+  perClusterNames: true
+  clients: [{name: charts, allow: [GET /]}]
+  routes: [{name: stable, split: [{weight: 100, version: {labels: {version: v1}}}]}]
+`)
+	for _, c := range []struct{ client, instance, method, want string }{
+		{"charts", "shop", "GET", "allowed Client [edge/shop]"},
+		{"charts", "dc", "GET", "allowed Client [edge/dc]"},
+		{"charts", "shop", "POST", "refused NoMatchingRule [edge/shop]"},
+		{"charts", "depot", "GET", "refused UnknownName []"},
+		{"web", "shop", "GET", "refused NotAClient [edge/shop]"},
+	} {
+		q := Question{Client: c.client, Host: c.instance + ".edge.metrics.shop.mesh.internal", Method: c.method, Path: "/"}
+		e, err := Explain(t.Context(), callQueryOf(st, nil), q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var servers []string
+		for _, d := range e.Destinations {
+			servers = append(servers, d.Cluster)
+		}
+		if got := fmt.Sprintf("%s %s %s", e.Verdict, e.Cause, servers); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -117,6 +118,9 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	host := r.Host
 	d.table = r
+	if t.isInstanceName {
+		return t.departToInstance(c, r, who, from)
+	}
 	d.routes = r.OfCaller(who, port)
 	if t.kubernetesName != nil {
 		if len(d.routes) > 0 && r.HasNameConflict() {
@@ -166,6 +170,32 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	if d.hiddenBy != "" {
 		d.name.Message = fmt.Sprintf("sidecarScope hides %s from the proxy of %s, which passes the call on unchanged", host, &t.app)
+	}
+	return d
+}
+
+// departToInstance is like depart for a per-cluster name, to which no routing rules apply.
+func (t *trace) departToInstance(c *serviceCalls, r *plan.CallerRoutes, who plan.Caller, from pods) departure {
+	d := departure{table: r}
+	_, servers := r.NamedServers(who)
+	i := slices.IndexFunc(servers, func(server intent.Path) bool { return naming.InstanceHost(server.ClusterName(), r.Host) == t.host })
+	switch {
+	case i < 0 && who.Client == "":
+		o := t.explainUndeclared(c.state, c.service)
+		o.Message += ", so it has no route to " + t.host
+		d.name = t.newHop(response.HopName, t.cluster, o)
+	case i < 0:
+		fix := "Name a cluster that runs the service and is in its scope, or call " + r.Host + " instead."
+		d.name = t.newHop(response.HopName, t.cluster,
+			refused(response.CauseUnknownName, c.service.Path, fix, "%s has no route for %s", t.cluster.ShortClusterName(), t.host))
+	default:
+		mode := v1.TLSIstioMutual
+		if servers[i] == t.cluster {
+			mode = r.Service.EffectiveTLSMode()
+		}
+		d.routes = directRoutes(servers[i], mode)
+		d.unevaluated = append(c.unevaluatedForHost(from, hostUse{host: t.host, ruleNamespace: who.Namespace}), c.unevaluatedAtProxy(from, false)...)
+		d.name = t.newHop(response.HopName, t.cluster, passes("%s resolves the service as %s", &t.app, t.host))
 	}
 	return d
 }

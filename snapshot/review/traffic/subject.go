@@ -39,6 +39,7 @@ type subject struct {
 	request request
 
 	kubernetesName *kubernetesName // nil unless host is the service's Kubernetes name
+	isInstanceName bool            // host has the form of one of the service's per-cluster names
 }
 
 func (s *subject) isExternal() bool {
@@ -133,12 +134,13 @@ func (w *workload) clientIn(st *state.State, service *intent.Object) (found *int
 func (in *callQuery) findService(q *Question) (*subject, error) {
 	s := &subject{known: in.graphBuilderOf(in.latest).state, host: q.Host, request: newRequest(q.Method, q.Path)}
 	if q.Service == "" {
-		for o := range s.known.List(intent.KindService, "") {
-			if s.known.Host(o) != q.Host || !in.canAskAbout(s.known, o.Path, q) {
+		for p := range s.known.ServicesOwningHost(q.Host) {
+			if !in.canAskAbout(s.known, p, q) {
 				continue
 			}
-			if s.service == nil || (in.isForeign(s) && in.canRead(o.Path)) { // prefer a service that the user is allowed to read
-				s.service = o
+			if s.service == nil || (in.isForeign(s) && in.canRead(p)) { // prefer a service that the user is allowed to read
+				s.service = s.known.Get(p)
+				s.isInstanceName = s.known.Host(s.service) != q.Host
 			}
 		}
 		if s.service == nil {
