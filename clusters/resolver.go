@@ -56,7 +56,7 @@ func (r *Resolver) Resolve(sni, authority string) (cluster intent.Path, ok bool)
 		if name == "" {
 			continue
 		}
-		if p := st.ClusterByAuthority(name); p != "" {
+		if p := st.ClusterByConfigSourceHost(name); p != "" {
 			return p, true
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 )
 
 // startWithIngress returns a server whose cluster edge-1 runs the app basket, and has an ingress gateway.
@@ -82,4 +83,51 @@ func TestUnusedPrivateKey(t *testing.T) {
 	s.must(200, "PUT", adapterService, strings.Replace(s.must(200, "GET", adapterService, "").body, `"port"`, `"externalSupport":true,"port"`, 1))
 	diff(t, "the exposure", &v1.Expose{TLS: &v1.Certificates{ServerCertificate: certificate, ServerPrivateKey: key}}, s.basketSpec().Expose)
 	diff(t, "the unused exposure", (*v1.Expose)(nil), s.basketSpec().EMCO.UnusedExpose)
+}
+
+// TestSeveralHostsOnEMCOPaths checks that EMCO's paths show and replace only the first host.
+func TestSeveralHostsOnEMCOPaths(t *testing.T) {
+	s := startWithIngress(t)
+	global := s.store.State().Host(s.store.State().Get(servicePath))
+	for fields, want := range map[string][]string{
+		`"externalSupport":true,"externalName":"a.example"`: {"a.example", "b.example", "c.example"},
+		`"externalSupport":true,"externalName":"d.example"`: {"d.example", "b.example", "c.example"},
+		`"externalSupport":true,"externalName":"C.example"`: {"c.example", "b.example"},
+		`"externalSupport":true`:                            {global, "b.example", "c.example"},
+		`"externalName":"a.example"`:                        nil,
+	} {
+		s.must(200, "POST", "/v2/apply?confirm=true", basketService("basket", "expose: {hosts: [a.example, b.example, c.example]}"))
+		diff(t, "the shown host", "a.example", s.must(200, "GET", adapterService, "").member(t, "spec").(map[string]any)["externalName"])
+		for range 2 {
+			s.must(200, "PUT", adapterService, strings.Replace(adapterServiceBody, `"port"`, fields+`,"port"`, 1))
+			diff(t, fields, want, s.store.State().ExternalHosts(s.store.State().Get(servicePath)))
+		}
+	}
+
+	s.must(200, "POST", "/v2/apply?confirm=true", basketService("basket", "expose: {hosts: [a.example, '*.shop.example']}"))
+	for fields, want := range map[string]string{
+		`"protocol":"TLS","externalSupport":true,"externalName":"a.example"`: "a wildcard requires HTTP, but port 8080 is TLS: specify a full host name",
+		`"protocol":"HTTP","externalName":"b.shop.example"`:                  `"b.shop.example" is already matched by "*.shop.example": remove one of them`,
+	} {
+		got := s.must(422, "PUT", adapterService, strings.Replace(adapterServiceBody, `"protocol":"HTTP"`, fields, 1))
+		diff(t, fields, []any{map[string]any{"field": "/spec/externalName", "message": want}}, got.member(t, "errors"))
+	}
+	for _, isExposed := range []string{"false", "true"} {
+		s.must(200, "PUT", adapterService, strings.Replace(adapterServiceBody, `"port"`, `"externalSupport":`+isExposed+`,"externalName":"a.example","port"`, 1))
+	}
+	diff(t, "the hosts after a pause", &v1.Expose{Hosts: []string{"a.example", "*.shop.example"}}, s.basketSpec().Expose)
+}
+
+// TestChangedHosts records what writes say about a list of hosts.
+func TestChangedHosts(t *testing.T) {
+	s := startWithIngress(t)
+	var out transcript
+	withHosts := func(hosts string) string {
+		return basketService("basket", "expose: {hosts: ["+hosts+"], tls: {credentialName: shop}}")
+	}
+	s.must(200, "POST", "/v2/apply?confirm=true", withHosts("a.example, b.example"))
+	out.apply(s, "another order", "?dryRun=true", withHosts("b.example, a.example"))
+	out.apply(s, "a third host", "?dryRun=true", withHosts("a.example, b.example, c.example"))
+	out.apply(s, "without the second host", "?dryRun=true", withHosts("a.example"))
+	golden.Check(t, "testdata/changed-hosts.txt", out.String())
 }

@@ -151,6 +151,7 @@ func TestTenantAtSharedGateways(t *testing.T) {
 	const calls = `"app":"ledger","port":443,"protocol":"HTTP","egressGateway":true,"host":`
 	checkGrantCases(t, root, tenant, []grantCase{
 		{"its own name", bankLedger, exposed + `{"hosts":["*.bank.example"],"tls":{"credentialName":"bank-tls"}}`, ""},
+		{"another second name", bankLedger, exposed + `{"hosts":["a.bank.example","shop.example"]}`, "spec.expose.hosts[1] " + needs("host", "shop.example", "hostSuffixes")},
 		{"another name", bankLedger, exposed + `{"hosts":["*.shop.example"]}`, "spec.expose.hosts[0] " + needs("host", "*.shop.example", "hostSuffixes")},
 		{
 			"another Secret", bankLedger, exposed + `{"tls":{"credentialName":"shop-tls"}}`,

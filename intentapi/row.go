@@ -161,7 +161,7 @@ func (b *rowBuilder) addService(o *intent.Object, spec *v1.ServiceSpec) {
 	if !intent.RestrictsCallers(o) {
 		clients = []string{"anybody"}
 	}
-	b.add("Host", b.State.Host(o), b.State.ExternalHost(o))
+	b.add("Host", append([]string{b.State.Host(o)}, b.State.ExternalHosts(o)...)...)
 	b.add("Port", ports...)
 	b.add("Clusters", b.describeClusters(b.State.ServerClusters(o))...)
 	b.add("Clients", clients...)

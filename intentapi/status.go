@@ -178,7 +178,7 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 	for _, o := range r.State.RolloutsHolding(p) {
 		out.Warnings = append(out.Warnings, warning.About(warning.RolloutInProgress, p, "rollout "+o.Path.Name()+" is changing this object, so some clusters' configuration differs from the stored version"))
 	}
-	out.DNSNames = r.dnsNames(r.servicesAt(p))
+	out.DNSNames = r.serviceDNSNames(r.servicesAt(p))
 	if p.Kind() == intent.KindGroup {
 		out.Warnings = append(out.Warnings, health.UndeclaredWarnings(r.State, r.State.Get(p))...)
 	}
@@ -214,30 +214,35 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 	if zone == nil || !zone.IsRFC2136() {
 		return nil
 	}
-	var services []*intent.Object
+	var names []string
 	for _, unit := range plan.ClusterUnits(r.State, cluster.Path) {
 		o := r.State.Get(unit)
 		isVisibleService := o.Kind() == intent.KindService && r.CanSee(cluster.Path, unit)
-		if !isVisibleService || !zone.Contains(r.State.ExternalHost(o)) {
+		if !isVisibleService || !r.State.IsAppOnCluster(unit.Group(), o.ServiceSpec().App, cluster) { // only the service's clients may run there
 			continue
 		}
-		if r.State.IsAppOnCluster(unit.Group(), o.ServiceSpec().App, cluster) { // otherwise only the service's clients run there
-			services = append(services, o)
+		for _, host := range r.State.ExternalHosts(o) {
+			if zone.Contains(host) {
+				names = append(names, host)
+			}
 		}
 	}
-	return r.dnsNames(services)
+	return r.dnsNames(names)
 }
 
-// dnsNames returns the state of the services' external DNS names, limited to MaxPage names.
-func (r *request) dnsNames(services []*intent.Object) []response.DNSName {
-	if r.DNSNames == nil {
-		return nil
-	}
+// serviceDNSNames returns the state of the services' external DNS names.
+func (r *request) serviceDNSNames(services []*intent.Object) []response.DNSName {
 	var names []string
 	for _, o := range services {
-		if host := r.State.ExternalHost(o); host != "" {
-			names = append(names, host)
-		}
+		names = append(names, r.State.ExternalHosts(o)...)
+	}
+	return r.dnsNames(names)
+}
+
+// dnsNames returns the state of at most MaxPage of the names. It modifies names.
+func (r *request) dnsNames(names []string) []response.DNSName {
+	if r.DNSNames == nil {
+		return nil
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)

@@ -13,10 +13,10 @@ import (
 
 // Expose configures how clients outside the mesh reach a service.
 type Expose struct {
-	// The host name that clients outside the mesh use, such as shop.example.com. Defaults to the global name. An HTTP
-	// service may use a wildcard such as `*.example.com`, which matches the hosts that no other service claims. Two
-	// wildcards on one cluster can't overlap.
-	Hosts []string `json:"hosts,omitempty" max:"1"`
+	// The host names that clients outside the mesh use, such as example.com and www.example.com. Defaults to the global
+	// name. The other settings apply to all of the names. An HTTP service may use a wildcard such as `*.example.com`,
+	// which matches the hosts that no other service claims. Two wildcards on one cluster can't overlap.
+	Hosts []string `json:"hosts,omitempty" max:"16"`
 	// The certificate that ingress gateways use to terminate TLS. Specify either the certificate and key, or the name
 	// of an existing Secret. Inline certificates are delivered in the bundle, as a Secret in each ingress gateway's
 	// namespace.
@@ -26,7 +26,7 @@ type Expose struct {
 	// that their `tls` and `httpsRedirect` match. The longest matching prefix wins, and the service receives the full
 	// path, including the prefix.
 	PathPrefix string `json:"pathPrefix,omitempty" max:"256" jsonschema:"minLength=1"`
-	// Redirects plain HTTP requests for the host to HTTPS, with status 301. Requires `tls`.
+	// Redirects plain HTTP requests for the hosts to HTTPS, with status 301. Requires `tls`.
 	HTTPSRedirect bool `json:"httpsRedirect,omitempty"`
 }
 
@@ -203,7 +203,14 @@ func (x *Expose) validate(v *field.Violations) {
 		v.In("hosts").Add("must not be empty: list a host name, or remove the field to use the global name")
 	}
 	for i, host := range x.Hosts {
-		v.In("hosts").At(i).Check(checkExposedHost(host))
+		at := v.In("hosts").At(i)
+		at.Check(checkExposedHost(host))
+		if first := slices.Index(x.Hosts, host); first < i {
+			at.Add("%q is already at index %d", field.Clip(host), first)
+		}
+		if wider := slices.IndexFunc(x.Hosts, func(other string) bool { return IsWithinWildcard(host, other) }); wider >= 0 {
+			at.Add("%q is already matched by %q: remove one of them", field.Clip(host), field.Clip(x.Hosts[wider]))
+		}
 	}
 	if x.TLS != nil {
 		x.TLS.validateServer(v.In("tls"))

@@ -213,7 +213,7 @@ const maxUnknownIstiodAge = 5 * time.Minute
 // unknownIstiods returns the recent refusals of clients whose host still belongs to no cluster.
 func (v *observation) unknownIstiods() []response.Refusal {
 	return slices.DeleteFunc(v.Tracker.UnknownIstiods(v.reports), func(r response.Refusal) bool {
-		return v.now.Sub(r.At) > maxUnknownIstiodAge || v.state.ClusterByAuthority(r.Host) != ""
+		return v.now.Sub(r.At) > maxUnknownIstiodAge || v.state.ClusterByConfigSourceHost(r.Host) != ""
 	})
 }
 

@@ -151,7 +151,7 @@ func (x *changedCalls) matchIngressCall(st *state.State, service *intent.Object,
 	_, isNamed := namesService(st, service, c.Host, "")
 	isUnserved := c.Reason == intent.FailureTimeout || c.Reason == intent.FailureNoEndpoint
 	switch {
-	case isUnserved && isNamed && st.ExternalHost(service) != "":
+	case isUnserved && isNamed && service.ServiceSpec().IsExposed():
 		c.port = c.Port
 	case c.Reason != intent.FailureNoRoute || !x.isFormerHost(service.Path, c.Host):
 		return nil
@@ -164,11 +164,15 @@ func (x *changedCalls) matchIngressCall(st *state.State, service *intent.Object,
 // isFormerHost reports whether the rollout exposes a service under another name instead of host.
 func (x *changedCalls) isFormerHost(service intent.Path, host string) bool {
 	before := x.Old.Get(service)
-	if before == nil || !coversHost(x.Old.ExternalHost(before), host) {
+	if before == nil || !exposesHost(x.Old, before, host) {
 		return false
 	}
 	after := x.New.Successor(x.Old, before)
-	return after != nil && x.New.ExternalHost(after) != "" && !coversHost(x.New.ExternalHost(after), host)
+	return after != nil && after.ServiceSpec().IsExposed() && !exposesHost(x.New, after, host)
+}
+
+func exposesHost(st *state.State, service *intent.Object, called string) bool {
+	return slices.ContainsFunc(st.ExternalHosts(service), func(exposed string) bool { return coversHost(exposed, called) })
 }
 
 func matchSentCall(st *state.State, service *intent.Object, cluster intent.Path, c failedCall) *changedCall {

@@ -134,6 +134,10 @@ func TestFailedCalls(t *testing.T) {
 			e.server.FailedCalls = persistent(intent.FailedCallKey{Reporter: clientPods, Reason: "Reset", Host: global, Port: 8080})
 		})},
 		{"no certificate for a host below a wildcard", wildcard, noCertificate("www.shop.example")},
+		{"no certificate for the second host", func(i *intents) {
+			wildcard(i)
+			i.service.Expose.Hosts = []string{"shop.example", "www.shop.example"}
+		}, noCertificate("www.shop.example")},
 		{"no certificate for another service's host below a wildcard", wildcard, noCertificate("pay.shop.example")},
 		{"no certificate for a host whose own service runs elsewhere", func(i *intents) {
 			wildcard(i)

@@ -28,7 +28,9 @@ func (e *checks) checkExposedServices() {
 			for _, exposure := range exposures {
 				e.checkIngressPort(w, exposure, gateways)
 				if exposure.IsTerminated() {
-					e.checkIngressCertificate(st, w, service)
+					for _, host := range st.ExternalHosts(service) {
+						e.checkIngressCertificate(st, w, service, host)
+					}
 				}
 			}
 		}
@@ -63,8 +65,7 @@ func lacksPort(f *intent.WorkloadFacts, g *v1.Gateway, exposure v1.Exposure) boo
 }
 
 // checkIngressCertificate relies on failed calls, because the agent may not read Secrets.
-func (e *checks) checkIngressCertificate(st *state.State, w *workload, service *intent.Object) {
-	host := st.ExternalHost(service)
+func (e *checks) checkIngressCertificate(st *state.State, w *workload, service *intent.Object, host string) {
 	i := slices.IndexFunc(e.calls, func(c failedCall) bool {
 		return c.isAtIngress && c.Reason == intent.FailureNoCertificate && c.IsPersistent && e.servesHost(st, host, c.Host)
 	})

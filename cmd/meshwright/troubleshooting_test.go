@@ -484,7 +484,7 @@ func provokeFailingBackup(t *testing.T) {
 		t.Fatalf("apply: %+v", got)
 	}
 	s.waitForLog("backup failed", "not a directory")
-	if got := s.run("", "admin", "backup", "--output", filepath.Join(t.TempDir(), "backup")); got.Code != cli.ExitOK {
+	if got := s.run("", "admin", "backup", "--out", filepath.Join(t.TempDir(), "backup")); got.Code != cli.ExitOK {
 		t.Errorf("backup: %+v", got)
 	}
 }

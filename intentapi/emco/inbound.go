@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // inboundSpec is a service on EMCO's paths. Its fields and their order are part of EMCO's contract, so it embeds no document type.
@@ -228,6 +229,32 @@ func setExposure(s *v1.ServiceSpec, x *v1.Expose, isUsed bool) {
 	}
 }
 
+// withOtherHosts returns the written service with the hosts of the stored one, which may be nil, that EMCO's format doesn't
+// show. If the write omits the first host, it stays in its place as the global name, so that repeating the write changes nothing.
+// It returns an error if the other hosts don't fit the written service.
+func withOtherHosts(st *state.State, stored, written *intent.Object) (*intent.Object, error) {
+	if stored == nil || len(exposureOf(stored.ServiceSpec()).Hosts) < 2 {
+		return written, nil
+	}
+	spec := *written.ServiceSpec()
+	x := *exposureOf(&spec)
+	first := st.Host(written)
+	if len(x.Hosts) > 0 {
+		first = x.Hosts[0]
+	}
+	x.Hosts = []string{first}
+	for _, host := range exposureOf(stored.ServiceSpec()).Hosts[1:] {
+		if host != first {
+			x.Hosts = append(x.Hosts, host)
+		}
+	}
+	setExposure(&spec, &x, spec.IsExposed())
+
+	out := *written
+	out.Spec = &spec
+	return &out, out.Validate()
+}
+
 // setMesh sets the mesh and the TLS mode of s.
 func (in *inboundSpec) setMesh(s *v1.ServiceSpec, v *field.Violations) {
 	given := cmp.Or(in.Management, &management{})
@@ -257,8 +284,6 @@ func (in *inboundSpec) setMesh(s *v1.ServiceSpec, v *field.Violations) {
 
 // inboundFields maps the fields of a service to those of an inbound intent. The first entry that contains a field applies.
 var inboundFields = []struct{ native, emco string }{
-	{"/spec/expose/hosts/0", "/spec/externalName"},
-	{"/spec/expose/hosts", "/spec/externalName"},
 	{"/spec/expose/tls/serverCertificate", "/spec/external/externalCerts/serviceCertificate"},
 	{"/spec/expose/tls/serverPrivateKey", "/spec/external/externalCerts/servicePrivateKey"},
 	{"/spec/expose/tls", "/spec/external/externalCerts"},
@@ -284,6 +309,9 @@ func inboundPointer(s *v1.ServiceSpec, pointer string) string {
 		return "/spec/management/sidecarProxy"
 	}
 	pointer = strings.Replace(pointer, "/spec/emco/unusedExpose", "/spec/expose", 1)
+	if strings.HasPrefix(pointer, "/spec/expose/hosts") {
+		return "/spec/externalName"
+	}
 	for _, f := range inboundFields {
 		if strings.HasPrefix(pointer+"/", f.native+"/") {
 			return f.emco + pointer[len(f.native):]

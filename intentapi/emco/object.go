@@ -108,6 +108,7 @@ func (w *Write) decodeObject(body any, isNameInBody bool) error {
 	w.specFaults = faults.All()
 	w.aliases["/spec/labels"] = "/spec/appLabel"
 	w.isClusterRecord = kind == intent.KindCluster
+	w.isInbound = kind == intent.KindService
 	w.Object.Normalize()
 	return nil
 }

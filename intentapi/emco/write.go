@@ -25,6 +25,7 @@ type Write struct {
 	update          func(old *intent.Object, clusters Clusters) (next *intent.Object, warnings []warning.Warning, err error)
 	keepsPlacements bool // see [mergeGroup]
 	isClusterRecord bool // the object is a cluster record in EMCO's format
+	isInbound       bool // the object is a service in EMCO's format
 	aliases         aliasNames
 	nameFault       string
 	specFaults      []field.Violation // the invalid values that the object can't express
@@ -206,18 +207,24 @@ func Resolve(st *state.State, writes []*Write) (ops []intent.Op, warnings []warn
 		if w.isClusterRecord {
 			op.Object = WithStatedValues(st, op.Object)
 		}
-		if w.update != nil {
-			next, more, err := w.update(v.get(op.Path), v)
-			if rejection, ok := errors.AsType[*intent.Error](err); ok {
-				rejection.Op = i
-				rejection.Path = op.Path
-			}
-			if err != nil {
-				return nil, nil, err
-			}
-			op.Object = next
-			warnings = append(warnings, more...)
+		var more []warning.Warning
+		switch {
+		case w.isInbound:
+			op.Object, err = withOtherHosts(st, v.get(op.Path), op.Object)
+		case w.update != nil:
+			op.Object, more, err = w.update(v.get(op.Path), v)
 		}
+		if rejection, ok := errors.AsType[*intent.Error](err); ok {
+			rejection.Op = i
+			rejection.Path = op.Path
+			if w.isInbound {
+				w.respell(rejection.Violations)
+			}
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		warnings = append(warnings, more...)
 		ops = append(ops, op)
 		v.written[op.Path] = op.Object
 	}

@@ -51,7 +51,7 @@ func requiresCredentialNow(c state.Change) bool {
 // explainCutOff says why the change c of a cluster record cuts off one of the cluster's clients, or returns "".
 func (w *write) explainCutOff(c state.Change, client response.Peer) string {
 	dialed := func(st *state.State) intent.Path {
-		return cmp.Or(st.ClusterByAuthority(client.SNI), st.ClusterByAuthority(client.Authority))
+		return cmp.Or(st.ClusterByConfigSourceHost(client.SNI), st.ClusterByConfigSourceHost(client.Authority))
 	}
 	switch {
 	case client.Protocol == clusters.AgentProtocol: // it keeps serving its istiod

@@ -367,7 +367,7 @@ func (s *scenario) ask(word, rest string) string {
 			fmt.Fprintf(&b, "\t%s: limited to its ALLOW rules: %t\n", client.Path.Name(), s.state.RestrictsClient(client))
 		}
 	case "CLUSTER-OF":
-		fmt.Fprintf(&b, "\t%s\n", s.state.ClusterByAuthority(rest))
+		fmt.Fprintf(&b, "\t%s\n", s.state.ClusterByConfigSourceHost(rest))
 	default:
 		s.t.Fatalf("the word %q is unknown", word)
 	}

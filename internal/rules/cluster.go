@@ -45,7 +45,7 @@ func (tx *txn) putCluster(op intent.Op, old *intent.Object) (*intent.Object, err
 func (tx *txn) checkConfigSourceHosts(o *intent.Object, spec *v1.ClusterSpec) error {
 	var v field.Violations
 	for i, a := range spec.ConfigSourceHosts {
-		for other := range tx.next.Lookup(state.ByAuthority, a) {
+		for other := range tx.next.Lookup(state.ByConfigSourceHost, a) {
 			if other != o.Path {
 				v.In("spec").In("configSourceHosts").At(i).Add("%q is already in the configSourceHosts of cluster %s", a, other.ShortClusterName())
 			}

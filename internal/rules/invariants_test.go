@@ -202,20 +202,22 @@ func checkExternals(t testingT, s *state.State) {
 				continue
 			}
 			for _, e := range exposures {
-				claim := fmt.Sprint(c, e.IngressPort, s.ExternalHost(in))
-				if e.Port.Protocol.IsHTTP() {
-					claim += in.ServiceSpec().PathPrefix()
-				}
-				if e.IngressPort == v1.IngressServicePort {
-					claim = fmt.Sprint(c, e.Port.Port)
-				}
-				if other, ok := claims[claim]; ok && (!intent.IsSameService(s.Get(other), in) || e.IngressPort == v1.IngressServicePort && !s.HasSameExposure(in, s.Get(other), &e)) {
-					t.Fatalf("%s and %s both use %s", other, in.Path, claim)
-				}
-				claims[claim] = in.Path
-				for _, g := range s.Get(c).ClusterSpec().GatewaysOf(v1.Ingress) {
-					if e.IngressPort == v1.IngressServicePort && (e.Port.Port == g.Ports.HTTP || e.Port.Port == g.Ports.HTTPS) {
-						t.Fatalf("%s uses the own port of gateway %s, %d, on %s", in.Path, g.Name, e.Port.Port, c)
+				for _, host := range s.ExternalHosts(in) {
+					claim := fmt.Sprint(c, e.IngressPort, host)
+					if e.Port.Protocol.IsHTTP() {
+						claim += in.ServiceSpec().PathPrefix()
+					}
+					if e.IngressPort == v1.IngressServicePort {
+						claim = fmt.Sprint(c, e.Port.Port)
+					}
+					if other, ok := claims[claim]; ok && (!intent.IsSameService(s.Get(other), in) || e.IngressPort == v1.IngressServicePort && !s.HasSameExposure(in, s.Get(other), &e)) {
+						t.Fatalf("%s and %s both use %s", other, in.Path, claim)
+					}
+					claims[claim] = in.Path
+					for _, g := range s.Get(c).ClusterSpec().GatewaysOf(v1.Ingress) {
+						if e.IngressPort == v1.IngressServicePort && (e.Port.Port == g.Ports.HTTP || e.Port.Port == g.Ports.HTTPS) {
+							t.Fatalf("%s uses the own port of gateway %s, %d, on %s", in.Path, g.Name, e.Port.Port, c)
+						}
 					}
 				}
 			}

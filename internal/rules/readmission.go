@@ -219,8 +219,11 @@ func grantsOf(o *intent.Object) (keys []string) {
 		for _, port := range s.OpenPorts {
 			add("open", port)
 		}
+		if s.OutsideCallers == "" { // another document may expose the service
+			add("any address")
+		}
 		if x := s.Expose; x != nil {
-			add("expose", x.TLS, x.PathPrefix, x.HTTPSRedirect, s.OutsideCallers)
+			add("expose", x.TLS, x.PathPrefix, x.HTTPSRedirect)
 			add("global name", len(x.Hosts) == 0)
 			for _, host := range x.Hosts {
 				add("host", host)

@@ -222,7 +222,7 @@ func (r restorer) checkNewerClusters() error {
 		// Index lookups enter the read set, so a cluster that is registered concurrently makes the restore start again.
 		spec := r.next.Get(restored.Path).ClusterSpec()
 		for _, authority := range spec.ConfigSourceHosts {
-			for other := range r.next.Lookup(state.ByAuthority, authority) {
+			for other := range r.next.Lookup(state.ByConfigSourceHost, authority) {
 				if other != restored.Path {
 					return newerClusterError(other, restored.Path, "host name "+authority)
 				}

@@ -16,29 +16,29 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-// ExternalHost returns the host that clients outside the mesh use to call a service: its external name, or else
-// its global name. It returns "" if the service is not exposed.
-func (s *State) ExternalHost(service *intent.Object) string {
+// ExternalHosts returns the hosts that clients outside the mesh use to call a service: those that it lists, or else
+// its global name. It returns nil if the service is not exposed. Callers must not modify the result.
+func (s *State) ExternalHosts(service *intent.Object) []string {
 	spec := service.ServiceSpec()
 	switch {
 	case !spec.IsExposed():
-		return ""
+		return nil
 	case len(spec.Expose.Hosts) > 0:
-		return spec.Expose.Hosts[0]
+		return spec.Expose.Hosts
 	}
-	return s.Host(service)
+	return []string{s.Host(service)}
 }
 
-// ServicesWithExternalHost yields the services whose external host is host, in path order.
+// ServicesWithExternalHost yields the services that have host among their external hosts, in path order.
 func (s *State) ServicesWithExternalHost(host string) iter.Seq[*intent.Object] {
 	return s.objectsAt(s.Lookup(ByExternal, host))
 }
 
-// ServicesOfHost returns the services in the same project that share the service's external host by path,
+// ServicesOfHost returns the services in the same project that share one of the service's external hosts by path,
 // including the service itself, in path order. It returns nil if the service exposes no HTTP port.
-func (s *State) ServicesOfHost(service *intent.Object) (out []*intent.Object) {
+func (s *State) ServicesOfHost(service *intent.Object, host string) (out []*intent.Object) {
 	canDivide := dividesHostWith(service)
-	for other := range s.ServicesWithExternalHost(s.ExternalHost(service)) {
+	for other := range s.ServicesWithExternalHost(host) {
 		if canDivide(other) {
 			out = append(out, other)
 		}
@@ -91,23 +91,27 @@ func (f *conflictFinder) findExposureConflicts() {
 	if !spec.IsExposed() {
 		return
 	}
+	hosts := f.state.ExternalHosts(f.own)
 	exposures, _ := spec.Exposures()
 	for _, e := range exposures {
 		if e.IngressPort == v1.IngressServicePort {
 			f.findSameExternalPort(&e)
-		} else {
-			f.findSameExternalName(&e)
+			continue
+		}
+		for _, host := range hosts {
+			f.findSameExternalName(host, &e)
 		}
 	}
-	f.findSameDNSName()
-	f.findNestedWildcards()
-	f.findTenantWildcards()
+	for _, host := range hosts {
+		f.findSameDNSName(host)
+		f.findNestedWildcards(host)
+		f.findTenantWildcards(host)
+	}
 }
 
 // findSameDNSName finds other intents that publish the same external name and are not allowed to share it.
 // Services in one project can share a name if they use different paths, or if both expose only plain TCP ports.
-func (f *conflictFinder) findSameDNSName() {
-	host := f.state.ExternalHost(f.own)
+func (f *conflictFinder) findSameDNSName(host string) {
 	spec := f.own.ServiceSpec()
 	canDivide := dividesHostWith(f.own)
 	for other := range f.state.ServicesWithExternalHost(host) {
@@ -129,15 +133,14 @@ func exposesOnlyPlainTCP(spec *v1.ServiceSpec) bool {
 // findTenantWildcards finds wildcards in projects with tenants that match a name in another project. Such a
 // wildcard would receive the name's requests on ports where the name is not exposed, and would not receive them
 // on the other ports.
-func (f *conflictFinder) findTenantWildcards() {
-	host := f.state.ExternalHost(f.own)
+func (f *conflictFinder) findTenantWildcards(host string) {
 	check := func(wildcard, other *intent.Object) {
 		if other.Path.Project() == f.own.Path.Project() || f.state.Project(wildcard.Path) == nil {
 			return
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			v.In("expose").In("hosts").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another host",
-				host, f.state.ExternalHost(other), document.Mention(other.Path), cluster)
+				host, f.state.overlappingHost(other, host), document.Mention(other.Path), cluster)
 		})
 	}
 	if domain, isWildcard := strings.CutPrefix(host, "*."); isWildcard {
@@ -153,6 +156,15 @@ func (f *conflictFinder) findTenantWildcards() {
 	}
 }
 
+// overlap reports whether one of two different hosts is a wildcard that matches the other.
+func overlap(a, b string) bool { return v1.IsWithinWildcard(a, b) || v1.IsWithinWildcard(b, a) }
+
+// overlappingHost returns the first of the service's external hosts that overlaps host. There must be one.
+func (s *State) overlappingHost(service *intent.Object, host string) string {
+	hosts := s.ExternalHosts(service)
+	return hosts[slices.IndexFunc(hosts, func(theirs string) bool { return overlap(host, theirs) })]
+}
+
 // domainsAbove returns the domains whose wildcard matches the full host name host. It excludes top-level
 // domains, which can't have a wildcard.
 func domainsAbove(host string) (domains []string) {
@@ -165,26 +177,25 @@ func domainsAbove(host string) (domains []string) {
 
 // findNestedWildcards finds pairs of wildcards in which one contains the other. A gateway's server omits the
 // hosts that its wildcard matches, so the narrower wildcard would take over their connections.
-func (f *conflictFinder) findNestedWildcards() {
-	host := f.state.ExternalHost(f.own)
+func (f *conflictFinder) findNestedWildcards(host string) {
 	if !strings.HasPrefix(host, "*") {
 		return
 	}
 	for other := range f.state.objectsAt(f.state.lookupPrefix(ByExternal, "*")) {
-		theirs := f.state.ExternalHost(other)
-		if !v1.IsWithinWildcard(host, theirs) && !v1.IsWithinWildcard(theirs, host) {
+		hosts := f.state.ExternalHosts(other)
+		i := slices.IndexFunc(hosts, func(theirs string) bool { return strings.HasPrefix(theirs, "*") && overlap(host, theirs) })
+		if i < 0 {
 			continue
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			v.In("expose").In("hosts").Add("%q overlaps %q of %s on cluster %s: use a full host name for one of them",
-				host, theirs, document.Mention(other.Path), cluster)
+				host, hosts[i], document.Mention(other.Path), cluster)
 		})
 	}
 }
 
 // findSameExternalName checks a port at which services are distinguished by name.
-func (f *conflictFinder) findSameExternalName(e *v1.Exposure) {
-	host := f.state.ExternalHost(f.own)
+func (f *conflictFinder) findSameExternalName(host string, e *v1.Exposure) {
 	spec := f.own.ServiceSpec()
 	canDivide := dividesHostWith(f.own)
 	for other := range f.state.ServicesWithExternalHost(host) {
@@ -346,7 +357,8 @@ func (s *State) HasSameExposure(a, b *intent.Object, e *v1.Exposure) bool {
 	hasSamePorts := func(theirs v1.Exposure) bool {
 		return theirs.IngressPort == e.IngressPort && theirs.Port.Port == e.Port.Port
 	}
-	return s.ExternalHost(a) == s.ExternalHost(b) &&
+	hostsOf := func(o *intent.Object) []string { return slices.Sorted(slices.Values(s.ExternalHosts(o))) }
+	return slices.Equal(hostsOf(a), hostsOf(b)) &&
 		reflect.DeepEqual(one.Certificates(), other.Certificates()) &&
 		slices.ContainsFunc(exposures, hasSamePorts)
 }

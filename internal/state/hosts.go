@@ -168,7 +168,7 @@ func (s *State) namedHosts(o *intent.Object) []string {
 	namespace := s.Namespace(o.Path)
 	switch spec := o.Spec.(type) {
 	case *v1.ServiceSpec:
-		hosts = []string{s.Host(o), s.ExternalHost(o), spec.ServiceName}
+		hosts = append([]string{s.Host(o), spec.ServiceName}, s.ExternalHosts(o)...)
 	case *v1.ExternalServiceSpec:
 		hosts = []string{spec.Host}
 	case *intent.IstioResourceSpec:

@@ -31,7 +31,7 @@ const (
 	ByExternalServiceAddress Index = "outaddress"       // namespace/address/port, if proxies identify calls by them → external service
 	ByExternalServiceVIP     Index = "outvip"           // external host that needs virtual addresses → external service
 	ByEntryHost              Index = "entryhost"        // host of a ServiceEntry → Istio resource
-	ByAuthority              Index = "authority"        // host name that an istiod connects to → cluster
+	ByConfigSourceHost       Index = "authority"        // host name that an istiod connects to → cluster
 	ByTrustDomain            Index = "trustdomain"      // trust domain other than Istio's default → cluster
 	ByDomainLabel            Index = "domainlabel"      // first label of such a trust domain → cluster or former trust domain
 	ByStolenDomain           Index = "stolen"           // "" → quarantined cluster with such a trust domain, or stolen former trust domain
@@ -144,7 +144,7 @@ func (s *State) addKeys(o *intent.Object, add func(Index, string)) {
 	switch spec := o.Spec.(type) {
 	case *v1.ClusterSpec:
 		for _, a := range spec.ConfigSourceHosts {
-			add(ByAuthority, a)
+			add(ByConfigSourceHost, a)
 		}
 		if spec.TrustDomain != intent.IstioTrustDomain {
 			add(ByTrustDomain, spec.TrustDomain)
@@ -240,7 +240,7 @@ func (s *State) addServiceKeys(o *intent.Object, spec *v1.ServiceSpec, add func(
 	if key := spec.Scope.Label(); key != "" {
 		add(ByScopeLabel, key)
 	}
-	if host := s.ExternalHost(o); host != "" {
+	for _, host := range s.ExternalHosts(o) {
 		add(ByExternal, host)
 		for _, domain := range domainsAbove(host) {
 			add(ByExternalDomain, domain)

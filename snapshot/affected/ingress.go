@@ -2,6 +2,7 @@ package affected
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -32,7 +33,7 @@ func (f *finder) addWildcardServices(st *state.State, project state.Change) {
 		return
 	}
 	for in := range st.List(intent.KindService, project.Path) {
-		if strings.HasPrefix(st.ExternalHost(in), "*") {
+		if slices.ContainsFunc(st.ExternalHosts(in), func(host string) bool { return strings.HasPrefix(host, "*") }) {
 			f.add(in.Path)
 		}
 	}
@@ -40,7 +41,7 @@ func (f *finder) addWildcardServices(st *state.State, project state.Change) {
 
 // A serverUse holds the properties of a service that affect other services with the same certificate.
 type serverUse struct {
-	host         string
+	hosts        []string
 	certificates *v1.Certificates
 	clusters     []intent.Path
 	conflicts    []state.Conflict
@@ -57,5 +58,5 @@ func serverUseOf(st *state.State, service intent.Path) serverUse {
 	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
 		return serverUse{}
 	}
-	return serverUse{st.ExternalHost(o), spec.Certificates(), st.ServerClusters(o), st.Conflicts(o)}
+	return serverUse{st.ExternalHosts(o), spec.Certificates(), st.ServerClusters(o), st.Conflicts(o)}
 }

@@ -116,7 +116,10 @@ func (p *peerFinder) addPeers(found *sorted.Lists[intent.Path], st *state.State,
 		found.Add(visibility.ServersFor(cluster))
 		hasZone = hasZone || record.ClusterSpec().DNS != nil
 	}
-	if host := st.ExternalHost(service); host != "" && hasZone {
+	if !hasZone {
+		return
+	}
+	for _, host := range st.ExternalHosts(service) {
 		for other := range st.ServicesWithExternalHost(host) {
 			found.Add(st.ServerClusters(other)) // they may publish the name in the same zone
 		}

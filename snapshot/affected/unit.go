@@ -318,7 +318,9 @@ func (f *finder) addDirectDependents(st *state.State, unit *intent.Object) {
 	case intent.KindService:
 		f.addObjects(st.ServicesWithSameName(unit))
 		f.addObjects(st.ServicesWithCommonPods(unit)) // their policies include each other's clients
-		f.addObjects(slices.Values(st.ServicesOfHost(unit)))
+		for _, host := range st.ExternalHosts(unit) {
+			f.addObjects(slices.Values(st.ServicesOfHost(unit, host)))
+		}
 		for rule := range st.MirroredBy(unit.Path) { // the route depends on whether its callers can reach the mirror
 			f.add(rule.Service())
 		}

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/snapshot/kubernetes"
@@ -17,7 +18,7 @@ func addDNSEndpoint(x *plan.Ingress, out output) {
 	var spec kubernetes.DNSEndpointSpec
 	for _, r := range x.DNSRecords {
 		record := kubernetes.DNSRecord{DNSName: r.DNSName, RecordType: r.RecordType, Targets: r.Targets}
-		if x.SharesZone {
+		if slices.Contains(x.SharedNames, r.DNSName) {
 			record.SetIdentifier = out.cluster.Record.Path.ClusterName()
 			if strings.EqualFold(out.cluster.DNS.Provider, "aws") { // Route 53 requires a routing policy for each record set
 				record.ProviderSpecific = []kubernetes.DNSProperty{{Name: "aws/weight", Value: "100"}}

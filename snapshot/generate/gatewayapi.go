@@ -27,7 +27,7 @@ type gatewayRoute struct {
 // gatewayAPIRoutes returns the Gateway API routes for all listeners. In the following cases ok is false, and
 // Istio's own objects are used for all of the service's ports:
 //
-//   - The plan does not allow the Gateway API.
+//   - The plan does not allow the Gateway API. If it does, the service has only one host.
 //   - The cluster's Istio release is unknown or does not support one of the routes.
 //   - The Gateway API can't express the routing rules.
 //
@@ -44,8 +44,8 @@ func gatewayAPIRoutes(x *plan.Ingress, out output) (routes []gatewayRoute, ok bo
 				Namespace: x.Namespace, Domain: out.cluster.ServiceDomain(x.Namespace),
 				GatewayPort: l.GatewayPorts(g)[0], TerminatesTLS: l.IsTerminated(),
 			}
-			if l.Port.Protocol.IsHTTP() && x.VirtualHost.IsPartial() {
-				t.PathPrefix = cmp.Or(x.VirtualHost.PathPrefix, "/")
+			if l.Port.Protocol.IsHTTP() && x.VirtualHosts[0].IsPartial() {
+				t.PathPrefix = cmp.Or(x.VirtualHosts[0].PathPrefix, "/")
 			}
 			spec := gatewayAPIRoute(x, g, &l, t)
 			if id, _ := routeType(&l); t.Lossy || !supportsRoute(out.cluster.Istio, id) {
@@ -65,7 +65,7 @@ func canUseGatewayAPI(x *plan.Ingress, out output) bool {
 // listenerOwner returns the service whose Gateway contains the listener l.
 func listenerOwner(x *plan.Ingress, l *plan.Listener) intent.Path {
 	if l.Port.Protocol.IsHTTP() {
-		return x.VirtualHost.Server.Owner
+		return x.VirtualHosts[0].ServerOwner
 	}
 	return x.Path
 }
@@ -95,7 +95,7 @@ func addGatewayAPIIngress(x *plan.Ingress, routes []gatewayRoute, out output) {
 				spec.Listeners = append(spec.Listeners, gatewayListener(x, g, &l))
 			}
 		}
-		if x.VirtualHost != nil && x.VirtualHost.RedirectsToHTTPS {
+		if len(x.RedirectedHosts) > 0 {
 			spec.Listeners = append(spec.Listeners, gatewayListener(x, g, &redirectListener))
 			out.add(resource.HTTPRoute, g.Namespace, redirectRole(g), redirectRoute(x, g))
 		}
@@ -130,7 +130,7 @@ func gatewayListener(x *plan.Ingress, g *v1.Gateway, e *plan.Listener) gatewayv1
 		},
 	}
 	if e.IngressPort != v1.IngressServicePort { // the API allows no host name on a TCP listener
-		l.Hostname = new(gatewayv1.Hostname(x.Host))
+		l.Hostname = new(gatewayv1.Hostname(x.Hosts[0]))
 	}
 	switch {
 	case e.IsPassthrough():
@@ -165,7 +165,7 @@ func routeType(e *plan.Listener) (resource.TypeID, gatewayv1.ProtocolType) {
 // be translated only for HTTP.
 func gatewayAPIRoute(x *plan.Ingress, g *v1.Gateway, e *plan.Listener, t *kubernetes.Translation) proto.Message {
 	parents := routeParents(x, g, e)
-	hosts := []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)}
+	hosts := []gatewayv1.Hostname{gatewayv1.Hostname(x.Hosts[0])}
 	switch id, _ := routeType(e); id {
 	case resource.GRPCRoute:
 		rules := t.GRPCRules(e.HTTP)
@@ -196,7 +196,7 @@ func redirectRoute(x *plan.Ingress, g *v1.Gateway) proto.Message {
 	}
 	return kubernetes.NewSpec(&gatewayv1.HTTPRoute{Spec: gatewayv1.HTTPRouteSpec{
 		CommonRouteSpec: routeParents(x, g, &redirectListener),
-		Hostnames:       []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)},
+		Hostnames:       []gatewayv1.Hostname{gatewayv1.Hostname(x.Hosts[0])},
 		Rules: []gatewayv1.HTTPRouteRule{
 			{Filters: []gatewayv1.HTTPRouteFilter{{Type: gatewayv1.HTTPRouteFilterRequestRedirect, RequestRedirect: redirect}}},
 		},

@@ -40,50 +40,64 @@ func addIngress(x *plan.Ingress, out output) {
 // prevents VirtualServices in other namespaces from taking over the host, and exportTo "." hides our
 // VirtualService from other namespaces.
 func addIstioIngress(x *plan.Ingress, out output) {
+	virtualHosts := x.VirtualHosts
+	if !x.IsHTTP() {
+		virtualHosts = []plan.VirtualHost{{Hosts: x.Hosts}}
+	}
 	for _, g := range x.Gateways {
-		role := externalRole(g)
-		route := ingressRoutes(x, g)
-		gateways := map[string]*networking.Gateway{} // by name
-		origins := map[string][]intent.Path{}        // by the Gateway's name
-		for _, l := range x.Listeners {
-			name := out.name(role)
-			hosts := []string{x.Host}
-			if l.Port.Protocol.IsHTTP() {
-				name = sharedGatewayName(x, &l, role)
-				hosts = x.VirtualHost.Server.Hosts
-				origins[name] = x.VirtualHost.Server.Services
+		addIstioGateways(x, g, out)
+		for n, h := range virtualHosts {
+			route := ingressRoutes(x, g, &h)
+			for _, l := range x.Listeners {
+				route.Gateways = append(route.Gateways, g.Namespace+"/"+gatewayName(x, g, &l, h.ServerOwner))
 			}
-			route.Gateways = append(route.Gateways, g.Namespace+"/"+name)
-			if len(hosts) == 0 {
-				continue // another service generates the server
-			}
-			if gateways[name] == nil {
-				gateways[name] = &networking.Gateway{Selector: g.Selector}
-			}
-			gateways[name].Servers = append(gateways[name].Servers, gatewayServers(x, g, &l, hosts)...)
+			route.Gateways = sorted.Unique(route.Gateways)
+			out.add(resource.VirtualService, g.Namespace, virtualHostRole(g, n), route, x.RoutingRules...)
 		}
-		for name, gateway := range gateways { // Configs sorts them
-			out.addNamed(resource.Gateway, g.Namespace, name, gateway, origins[name]...)
-		}
-
-		route.Hosts = []string{x.Host}
-		route.ExportTo = []string{"."}
-		route.Gateways = sorted.Unique(route.Gateways)
-		out.add(resource.VirtualService, g.Namespace, role, route, x.RoutingRules...)
-		if x.VirtualHost != nil && x.VirtualHost.RedirectsToHTTPS {
+		if len(x.RedirectedHosts) > 0 {
 			addIstioRedirect(x, g, out)
 		}
 	}
 }
 
-// sharedGatewayName returns the name of the Gateway that contains an HTTP listener's server. Open connections
-// lose their routes when an HTTPS server is renamed, so the name is tied to the Secret. A Secret referenced by
-// credentialName outlives the services, and a generated Secret belongs to the server's owner.
-func sharedGatewayName(x *plan.Ingress, l *plan.Listener, role naming.Role) string {
-	if l.IsTerminated() && !strings.HasPrefix(x.Credential, naming.Prefix) {
-		return naming.ForSecret(x.Credential, role)
+// addIstioGateways adds the servers that the service generates for gateway g.
+func addIstioGateways(x *plan.Ingress, g *v1.Gateway, out output) {
+	gateways := map[string]*networking.Gateway{} // by name
+	origins := map[string][]intent.Path{}        // by the Gateway's name
+	for _, l := range x.Listeners {
+		name := gatewayName(x, g, &l, x.Path)
+		hosts := x.Hosts
+		if l.Port.Protocol.IsHTTP() {
+			hosts = x.Server.Hosts
+			origins[name] = x.Server.Services
+		}
+		if len(hosts) == 0 {
+			continue // another service generates the server
+		}
+		if gateways[name] == nil {
+			gateways[name] = &networking.Gateway{Selector: g.Selector}
+		}
+		gateways[name].Servers = append(gateways[name].Servers, gatewayServers(x, g, &l, hosts)...)
 	}
-	return naming.Object(x.VirtualHost.Server.Owner, role)
+	for name, gateway := range gateways { // Configs sorts them
+		out.addNamed(resource.Gateway, g.Namespace, name, gateway, origins[name]...)
+	}
+}
+
+// gatewayName returns the name of the Gateway that contains the server of listener l. owner is the service that generates
+// the server if l is for HTTP.
+//
+// Open connections lose their routes when an HTTPS server is renamed, so the name is tied to the Secret. A Secret
+// referenced by credentialName outlives the services, and a generated Secret belongs to the server's owner.
+func gatewayName(x *plan.Ingress, g *v1.Gateway, l *plan.Listener, owner intent.Path) string {
+	switch role := externalRole(g); {
+	case !l.Port.Protocol.IsHTTP():
+		return naming.Object(x.Path, role)
+	case l.IsTerminated() && !strings.HasPrefix(x.Credential, naming.Prefix):
+		return naming.ForSecret(x.Credential, role)
+	default:
+		return naming.Object(owner, role)
+	}
 }
 
 // redirectListener is the listener that redirects plain HTTP to HTTPS.
@@ -93,7 +107,7 @@ var redirectListener = plan.Listener{Exposure: v1.Exposure{Port: v1.ServicePort{
 // because such a server would also have the service's routes and can only redirect to port 443.
 func addIstioRedirect(x *plan.Ingress, g *v1.Gateway, out output) {
 	role := redirectRole(g)
-	hosts := []string{x.Host}
+	hosts := slices.Clone(x.RedirectedHosts)
 	redirect := &networking.HTTPRedirect{Scheme: "https", RedirectPort: &networking.HTTPRedirect_Port{Port: uint32(g.Ports.HTTPS)}}
 	out.add(resource.Gateway, g.Namespace, role, &networking.Gateway{
 		Selector: g.Selector,
@@ -116,7 +130,7 @@ func addAddressFilters(x *plan.Ingress, out output) {
 			if f == nil {
 				continue
 			}
-			when := []*security.Condition{{Key: "connection.sni", Values: []string{x.Host}}}
+			when := []*security.Condition{{Key: "connection.sni", Values: slices.Clone(x.Hosts)}}
 			if l.IngressPort == v1.IngressServicePort {
 				when = []*security.Condition{{Key: "destination.port", Values: []string{strconv.Itoa(g.TargetPort(l.Port.Port))}}}
 			}
@@ -178,17 +192,17 @@ func listenerName(e *plan.Listener) string {
 	return string(e.IngressPort)
 }
 
-// ingressRoutes returns the routes from a gateway to the service.
-func ingressRoutes(x *plan.Ingress, g *v1.Gateway) *networking.VirtualService {
-	spec := &networking.VirtualService{}
+// ingressRoutes returns the routes from a gateway to the service, for the hosts of h.
+func ingressRoutes(x *plan.Ingress, g *v1.Gateway, h *plan.VirtualHost) *networking.VirtualService {
+	spec := &networking.VirtualService{Hosts: slices.Clone(h.Hosts), ExportTo: []string{"."}}
 	for _, e := range x.Listeners {
 		switch {
 		case e.Port.Protocol.IsHTTP(): // there is only one such port, see [v1.ServiceSpec.Exposures]
-			spec.Http = virtualHostRoutes(x.VirtualHost, &e)
+			spec.Http = virtualHostRoutes(h, &e)
 		case e.IsPassthrough():
 			route := &networking.TLSRoute{Route: routeDestinations(e.Destinations)}
 			for _, at := range e.GatewayPorts(g) {
-				route.Match = append(route.Match, &networking.TLSMatchAttributes{Port: uint32(at), SniHosts: []string{x.Host}})
+				route.Match = append(route.Match, &networking.TLSMatchAttributes{Port: uint32(at), SniHosts: slices.Clone(h.Hosts)})
 			}
 			spec.Tls = append(spec.Tls, route)
 		default:

@@ -48,13 +48,18 @@ func checkIngress(t testing.TB, resources []resource.Config) {
 		}
 		for _, server := range spec.Servers {
 			for _, host := range server.Hosts {
-				if !slices.ContainsFunc(bound, func(v *networking.VirtualService) bool { return "./"+v.Hosts[0] == host && hasRoute(v, server) }) {
+				host = strings.TrimPrefix(host, "./")
+				if !slices.ContainsFunc(bound, func(v *networking.VirtualService) bool {
+					return slices.Contains(v.Hosts, host) && hasRoute(v, server, host)
+				}) {
 					t.Errorf("Gateway %s/%s: port %s has no route for %s", r.Namespace, r.Name, server.Port.Name, host)
 				}
-				if server.Port.Protocol == "TCP" {
-					host = ""
+				if server.Port.Protocol != "TCP" {
+					claim(r.Name, r.Namespace, spec.Selector, server.Port.Number, server.Port.Protocol == "HTTP", host)
 				}
-				claim(r.Name, r.Namespace, spec.Selector, server.Port.Number, server.Port.Protocol == "HTTP", host)
+			}
+			if server.Port.Protocol == "TCP" {
+				claim(r.Name, r.Namespace, spec.Selector, server.Port.Number)
 			}
 			if server.Port.Protocol == "HTTPS" {
 				claim(r.Name, r.Namespace, spec.Selector, server.Port.Number, "certificate", server.Tls.CredentialName)
@@ -68,8 +73,8 @@ func checkIngress(t testing.TB, resources []resource.Config) {
 	}
 }
 
-// hasRoute reports whether a VirtualService has a route for the connections that a Gateway's server accepts.
-func hasRoute(spec *networking.VirtualService, server *networking.Server) bool {
+// hasRoute reports whether a VirtualService has a route for the connections that a Gateway's server accepts for host.
+func hasRoute(spec *networking.VirtualService, server *networking.Server, host string) bool {
 	switch {
 	case strings.HasPrefix(server.Port.Protocol, "HTTP"):
 		last := len(spec.Http) - 1 // the default route
@@ -82,7 +87,7 @@ func hasRoute(spec *networking.VirtualService, server *networking.Server) bool {
 	case server.Tls != nil && server.Tls.Mode == networking.ServerTLSSettings_PASSTHROUGH:
 		return slices.ContainsFunc(spec.Tls, func(r *networking.TLSRoute) bool {
 			return slices.ContainsFunc(r.Match, func(m *networking.TLSMatchAttributes) bool {
-				return m.Port == server.Port.Number && "./"+m.SniHosts[0] == server.Hosts[0]
+				return m.Port == server.Port.Number && slices.Contains(m.SniHosts, host)
 			})
 		})
 	}

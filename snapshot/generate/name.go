@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -35,6 +36,14 @@ const (
 
 // externalRole returns the role of objects for one ingress gateway.
 func externalRole(g *v1.Gateway) naming.Role { return roleExternal + naming.Role("-"+g.Name) }
+
+// virtualHostRole returns the role of the routes at gateway g for a service's nth virtual host, counted from 0.
+func virtualHostRole(g *v1.Gateway, n int) naming.Role {
+	if n == 0 {
+		return externalRole(g)
+	}
+	return externalRole(g) + naming.Role("/"+strconv.Itoa(n+1))
+}
 
 // instanceRole returns the role of the objects for the per-cluster name of the service's instance on cluster.
 func instanceRole(cluster intent.Path) naming.Role { return naming.Role("on/" + cluster.ClusterName()) }

@@ -41,7 +41,7 @@ func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 func hasRemoteCaller(st *state.State, service *intent.Object, server intent.Path) bool {
 	var callers []intent.Path
 	for _, in := range st.IntentsOfService(service) {
-		if st.ExternalHost(in) != "" {
+		if in.ServiceSpec().IsExposed() {
 			callers = append(callers, st.ServerClusters(in)...)
 		}
 		for client := range st.List(intent.KindClient, in.Path) {

@@ -50,7 +50,7 @@ type CallShare struct {
 	// Clusters lists tiers of clusters in failover order. Proxies use a tier only when all instances in the
 	// earlier tiers fail.
 	Clusters [][]intent.Path
-	TLSMode  v1.TLSMode // the connection's TLS mode, as in [v1.TLSMode]
+	TLSMode  v1.TLSMode
 }
 
 // An IngressPort is an ingress gateway port on which callers outside the mesh reach a service.
@@ -274,15 +274,18 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 	var out []IngressPort
 	for _, g := range x.Gateways {
 		for _, e := range x.Listeners {
-			in := IngressPort{Host: x.Host, Port: e.GatewayPorts(g)[0], Gateway: g, Service: e.Port, TLSMode: v1.TLSDisable}
+			in := IngressPort{Port: e.GatewayPorts(g)[0], Gateway: g, Service: e.Port, TLSMode: v1.TLSDisable}
 			switch {
 			case x.IsMutual && e.IsTerminated():
 				in.TLSMode = v1.TLSMutual
 			case e.IngressPort == v1.IngressHTTPS:
 				in.TLSMode = v1.TLSSimple
 			}
-			in.Conditions, in.IsRefused = gatewayConditions(r.plan.ofIntent(), &e)
-			out = append(out, in)
+			for _, host := range x.Hosts {
+				in.Host = host
+				in.Conditions, in.IsRefused = gatewayConditions(r.plan.ofIntent(), &e, host)
+				out = append(out, in)
+			}
 		}
 	}
 	return out

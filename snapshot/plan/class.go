@@ -375,8 +375,10 @@ func calledWith(st *state.State, svc *intent.Object, add func(*intent.Object) bo
 // servedWith is the relation to the services that share pods or an ingress gateway server with svc.
 func servedWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
 	st.ServicesWithCommonPods(svc)(add)
-	if host := st.ExternalHost(svc); host != "" {
+	for _, host := range st.ExternalHosts(svc) {
 		st.ServicesWithExternalHost(host)(add)
+	}
+	if svc.ServiceSpec().IsExposed() {
 		st.ServicesWithCertificateOf(svc)(add)
 	}
 }

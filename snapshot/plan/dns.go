@@ -58,36 +58,36 @@ func DNSRecords(st *state.State, host string) (records []DNSRecord, omitted []st
 // planDNSRecords returns the records that the cluster's external-dns publishes for the external name: A and
 // AAAA records for the ingress gateways' addresses, or a CNAME record if the gateways have a host name. If the
 // cluster's DNS provider is rfc2136, the hub publishes the name instead; see [DNSRecords].
-func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
+func planDNSRecords(p *service, x *Ingress, host string, out *report) []DNSRecord {
 	zone := p.clusterSpec.DNS
 	if zone == nil || p.clusterSpec.Planned {
 		return nil
 	}
-	if !zone.Contains(x.Host) {
+	if !zone.Contains(host) {
 		out.problem(warning.DNSNameNotPublished, p.intent.Path,
 			"%s is not published, because it is not in this cluster's DNS zone %s: choose a host in that zone",
-			x.Host, zone.Zone)
+			host, zone.Zone)
 		return nil
 	}
 	if zone.IsRFC2136() {
-		dnsRecords(p, x, out) // reports the gateways that can't be published
+		dnsRecords(p, x, host, out) // reports the gateways that can't be published
 		return nil
 	}
-	return dnsRecords(p, x, out)
+	return dnsRecords(p, x, host, out)
 }
 
 // dnsRecords returns the records of the external name.
-func dnsRecords(p *service, x *Ingress, out *report) []DNSRecord {
-	records, omitted := newDNSRecords(x.Host, publishedAddresses(x))
+func dnsRecords(p *service, x *Ingress, host string, out *report) []DNSRecord {
+	records, omitted := newDNSRecords(host, publishedAddresses(x))
 	switch {
 	case len(records) == 0:
 		out.problem(warning.DNSNameNotPublished, p.intent.Path,
 			"%s is not published, because this cluster's ingress gateways have no address: add an address to the cluster record",
-			x.Host)
+			host)
 	case len(omitted) > 0:
 		out.problem(warning.DNSAddressOmitted, p.intent.Path,
 			"%s is not published for the gateways at %s, because a DNS name can have either address records or a single CNAME",
-			x.Host, strings.Join(omitted, ", "))
+			host, strings.Join(omitted, ", "))
 	}
 	return records
 }
@@ -131,9 +131,9 @@ func newDNSRecords(name string, addresses []string) (records []DNSRecord, omitte
 
 // sharesZone reports whether another cluster publishes the same name in this
 // cluster's zone.
-func sharesZone(p *service) bool {
+func sharesZone(p *service, host string) bool {
 	var clusters []intent.Path
-	for _, in := range append(p.state.ServicesOfHost(p.intent), p.intent) {
+	for _, in := range append(p.state.ServicesOfHost(p.intent, host), p.intent) {
 		clusters = append(clusters, p.state.ServerClusters(in)...)
 	}
 	return slices.ContainsFunc(clusters, func(path intent.Path) bool {

@@ -31,7 +31,7 @@ type Entry struct {
 	Endpoints    []Endpoint
 	Clients      []intent.Path // the clients that need the entry
 
-	TLSMode       v1.TLSMode // as in [v1.TLSMode]
+	TLSMode       v1.TLSMode
 	LoadBalancing *v1.LoadBalancing
 	Keepalive     *Keepalive // may be nil
 	Subsets       []Subset
@@ -194,7 +194,7 @@ func (p *service) hasSpanningIngress() bool {
 		return false
 	}
 
-	isExposed := slices.ContainsFunc(p.intents, func(in *intent.Object) bool { return p.state.ExternalHost(in) != "" })
+	isExposed := slices.ContainsFunc(p.intents, func(in *intent.Object) bool { return in.ServiceSpec().IsExposed() })
 	if !isExposed {
 		return false
 	}

@@ -14,12 +14,15 @@ import (
 // Ingress describes how clients outside the mesh reach a service through the ingress gateways of a cluster that
 // runs it.
 type Ingress struct {
-	Source           // Others lists later intents for the same service that also request some of the listeners
-	Host      string // the host name that clients call
+	Source             // Others lists later intents for the same service that also request some of the listeners
+	Hosts     []string // the host names that clients call, sorted
 	Gateways  []*v1.Gateway
 	Listeners []Listener
 
-	VirtualHost *VirtualHost // for the HTTP listener, or nil
+	// These fields describe the HTTP listener, and are empty if there is none.
+	VirtualHosts    []VirtualHost
+	Server          Server
+	RedirectedHosts []string // the hosts for which this service generates the redirect to HTTPS, as their first service
 
 	Certificates *v1.Certificates // certificates to deliver as a Secret, or nil
 	Credential   string           // the name of the Secret with the gateways' certificate, or ""
@@ -37,9 +40,12 @@ type Ingress struct {
 	// the Gateway API. They all share a Gateway, so either all of them use the API or none does.
 	Neighbors []*Ingress
 
-	DNSRecords []DNSRecord // records for the cluster's external-dns to publish
-	SharesZone bool        // other clusters publish the same name in the same zone
+	DNSRecords  []DNSRecord // records for the cluster's external-dns to publish
+	SharedNames []string    // the hosts that other clusters also publish in the same zone
 }
+
+// IsHTTP reports whether one of the listeners is for HTTP.
+func (x *Ingress) IsHTTP() bool { return len(x.VirtualHosts) > 0 }
 
 // A Listener is an exposed port, with its routes to the service on the same cluster. The routes use the
 // service's Kubernetes name. All routing rules apply, except those that are limited to declared clients.
@@ -58,18 +64,23 @@ func planIngress(p *service, out *report) *Ingress {
 	if x == nil {
 		return nil
 	}
-	if x.AllowsGatewayAPI && x.VirtualHost != nil {
-		for _, other := range p.exposedServices(p.state.ServicesOfHost(p.intent)) {
+	if x.AllowsGatewayAPI && x.IsHTTP() {
+		for _, other := range p.exposedServices(p.state.ServicesOfHost(p.intent, x.Hosts[0])) {
 			if other.Path == p.intent.Path {
 				continue
 			}
-			if n := planIngressRoutes(newService(p.state, other, p.cluster, nil).ofIntent(), nil); n != nil && n.VirtualHost != nil {
+			if n := planIngressRoutes(newService(p.state, other, p.cluster, nil).ofIntent(), nil); n != nil && n.IsHTTP() {
 				x.Neighbors = append(x.Neighbors, n)
 			}
 		}
 	}
-	x.DNSRecords = planDNSRecords(p, x, out)
-	x.SharesZone = len(x.DNSRecords) > 0 && sharesZone(p)
+	for _, host := range x.Hosts {
+		records := planDNSRecords(p, x, host, out)
+		x.DNSRecords = append(x.DNSRecords, records...)
+		if len(records) > 0 && sharesZone(p, host) {
+			x.SharedNames = append(x.SharedNames, host)
+		}
+	}
 	return x
 }
 
@@ -93,7 +104,7 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 	for i, l := range x.Listeners {
 		if l.Port.Protocol.IsHTTP() {
 			x.Listeners[i].HTTP = httpRoutes(p, from, l.Port, nil)
-			planVirtualHost(p, x, &l.Exposure, out)
+			planVirtualHosts(p, x, &l.Exposure, out)
 		} else {
 			x.Listeners[i].Destinations = connectionRoutes(p, from, l.Port, nil)[0].Destinations
 		}
@@ -102,7 +113,7 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 	group := p.state.Get(p.intent.Path.Group()).GroupSpec()
 	decodesSlashes := p.clusterSpec.PathNormalization() == v1.DecodeAndMergeSlashes
 	isPrefixEnforced := p.spec.PathPrefix() == "" || p.canFilterPaths() || decodesSlashes
-	hasSeveralHosts := x.VirtualHost != nil && x.VirtualHost.Server.HasSeveralHosts
+	hasSeveralHosts := len(x.Hosts) > 1 || x.Server.HasSeveralHosts
 	hasClosedListener := slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
 	isExpressible := !x.IsMutual && !hasSeveralHosts && !hasClosedListener
 	isUsable := group.GatewayAPI && p.clusterSpec.Delivery != v1.DeliverXDS
@@ -113,11 +124,11 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 // newIngress returns an ingress without routes, or nil if it would have no listener. It reports
 // the ports that can't be exposed.
 func newIngress(p *service, out *report) *Ingress {
-	host := p.state.ExternalHost(p.intent)
-	if host == "" || !p.IsLocal || p.isLeftOut(state.ExposurePart) {
+	hosts := p.state.ExternalHosts(p.intent)
+	if len(hosts) == 0 || !p.IsLocal || p.isLeftOut(state.ExposurePart) {
 		return nil
 	}
-	x := &Ingress{Source: sourceOf(p.intent), Host: host, Gateways: p.clusterSpec.GatewaysOf(v1.Ingress)}
+	x := &Ingress{Source: sourceOf(p.intent), Hosts: slices.Sorted(slices.Values(hosts)), Gateways: p.clusterSpec.GatewaysOf(v1.Ingress)}
 	if len(x.Gateways) == 0 {
 		out.problem(warning.IngressGatewayMissing, p.intent.Path,
 			"this cluster has no ingress gateway, so clients outside the mesh can't reach the service here: add an ingress gateway to the cluster record")
@@ -132,7 +143,7 @@ func newIngress(p *service, out *report) *Ingress {
 		} else {
 			out.problem(warning.PortNotExposed, p.intent.Path,
 				"clients outside the mesh can't reach port %d, because %s routes only to the service's first HTTP or TLS port",
-				port.Port, host)
+				port.Port, hosts[0])
 		}
 	}
 	exposures = leaveToOthers(p, x, exposures)

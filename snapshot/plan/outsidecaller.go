@@ -281,9 +281,9 @@ func (p *service) callsOnlyThroughIngress(c *Client) bool {
 	return needsMutualTLS && p.state.IsOutsideClient(p.state.Get(c.Path))
 }
 
-// gatewayConditions returns the conditions that calls to listener l must meet for gateways to forward them to
+// gatewayConditions returns the conditions that calls to host at listener l must meet for gateways to forward them to
 // the service. isRefused is true if gateways forward no calls.
-func gatewayConditions(p *service, l *Listener) (conditions []v1.Condition, isRefused bool) {
+func gatewayConditions(p *service, l *Listener, host string) (conditions []v1.Condition, isRefused bool) {
 	if f := l.Addresses; f != nil {
 		return []v1.Condition{{Key: remoteIPKey, Values: f.Allowed, NotValues: f.Denied}}, len(f.Allowed) == 0
 	}
@@ -294,7 +294,7 @@ func gatewayConditions(p *service, l *Listener) (conditions []v1.Condition, isRe
 	if prefix := p.spec.PathPrefix(); prefix != "" {
 		paths.Values = []string{prefix, prefix + "/*"}
 	}
-	for _, prefix := range longerPrefixes(p) {
+	for _, prefix := range longerPrefixes(p, host) {
 		paths.NotValues = append(paths.NotValues, prefix, prefix+"/*")
 	}
 	if len(paths.Values)+len(paths.NotValues) > 0 {

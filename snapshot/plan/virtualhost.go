@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -12,27 +13,26 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// A VirtualHost describes the requests for an external host that belong to one service. Istio concatenates the
-// routes of a host's services in order of age, so no request may match two services.
+// A VirtualHost describes the requests for some external hosts that belong to one service. Istio concatenates the
+// routes of a host's services in order of age, so no request may match two services. A service has several virtual
+// hosts only if it shares its hosts with different services.
 type VirtualHost struct {
-	PathPrefix     string   // "" means every path
-	ExceptPrefixes []string // other services' longer prefixes
-	// RedirectsToHTTPS is set only for the host's first service, which generates the redirect.
-	RedirectsToHTTPS bool
-	Server           Server
+	Hosts          []string
+	PathPrefix     string      // "" means every path
+	ExceptPrefixes []string    // other services' longer prefixes
+	ServerOwner    intent.Path // the first service of the hosts' [Server] on this cluster, which generates it
 }
 
 // IsPartial reports whether some requests for the host are not routed to the service.
 func (h *VirtualHost) IsPartial() bool { return h.PathPrefix != "" || len(h.ExceptPrefixes) > 0 }
 
-// A Server accepts connections for virtual hosts at a gateway. For plain HTTP, each host has its own server.
+// A Server accepts connections for virtual hosts at a gateway. For plain HTTP, a host belongs to the server of its first service.
 // For HTTPS, all hosts with the same certificate share a server, because a client may reuse a connection opened
 // for one host to send requests for another, and a server routes only its own hosts.
 type Server struct {
-	Owner           intent.Path // the server's first service on this cluster, which generates the server
-	HasSeveralHosts bool
+	HasSeveralHosts bool // the service shares its HTTPS server with another host
 
-	// These fields are set only in the owner's plan.
+	// These fields are set only in the plan of the service that generates the server.
 	Hosts    []string
 	Services []intent.Path
 }
@@ -44,17 +44,49 @@ func HTTPSServer(st *state.State, svc, cluster *intent.Object) (server Server, c
 		return Server{}, ""
 	}
 	x := planIngressRoutes(newService(st, svc, cluster, nil).ofIntent(), nil)
-	if x == nil || x.VirtualHost == nil {
+	if x == nil || !x.IsHTTP() {
 		return Server{}, ""
 	}
-	return x.VirtualHost.Server, x.Credential
+	return x.Server, x.Credential
 }
 
-// planVirtualHost sets x.VirtualHost for the HTTP exposure e.
-func planVirtualHost(p *service, x *Ingress, e *v1.Exposure, out *report) {
-	all := p.state.ServicesOfHost(p.intent)
+// planVirtualHosts sets the fields of x for the HTTP exposure e.
+func planVirtualHosts(p *service, x *Ingress, e *v1.Exposure, out *report) {
+	var httpsOwner intent.Path
+	if e.IsTerminated() {
+		httpsOwner = planHTTPSServer(p, x)
+	}
+	for _, host := range x.Hosts {
+		local := localServicesOfHost(p, host, out)
+		isFirst := local[0].Path == p.intent.Path
+		if isFirst && p.spec.RedirectsToHTTPS() {
+			x.RedirectedHosts = append(x.RedirectedHosts, host)
+		}
+		if isFirst && !e.IsTerminated() {
+			x.Server.Hosts = append(x.Server.Hosts, host)
+			for _, o := range local {
+				x.Server.Services = append(x.Server.Services, o.Path)
+			}
+		}
+
+		h := VirtualHost{PathPrefix: p.spec.PathPrefix(), ExceptPrefixes: longerPrefixes(p, host), ServerOwner: cmp.Or(httpsOwner, local[0].Path)}
+		i := slices.IndexFunc(x.VirtualHosts, func(other VirtualHost) bool {
+			return other.ServerOwner == h.ServerOwner && slices.Equal(other.ExceptPrefixes, h.ExceptPrefixes)
+		})
+		if i < 0 {
+			i = len(x.VirtualHosts)
+			x.VirtualHosts = append(x.VirtualHosts, h)
+		}
+		x.VirtualHosts[i].Hosts = append(x.VirtualHosts[i].Hosts, host)
+	}
+	x.Server.Hosts = withoutCoveredHosts(sorted.Unique(x.Server.Hosts))
+	x.Server.Services = sorted.Unique(x.Server.Services)
+}
+
+// localServicesOfHost returns the services that share host on this cluster, and reports the paths that none of them serves.
+func localServicesOfHost(p *service, host string, out *report) []*intent.Object {
+	all := p.state.ServicesOfHost(p.intent, host)
 	local := p.exposedServices(all)
-	h := &VirtualHost{PathPrefix: p.spec.PathPrefix(), RedirectsToHTTPS: p.spec.RedirectsToHTTPS() && local[0].Path == p.intent.Path}
 	isServed := map[string]bool{}
 	for _, o := range local {
 		isServed[pathPrefixOf(o)] = true
@@ -63,44 +95,40 @@ func planVirtualHost(p *service, x *Ingress, e *v1.Exposure, out *report) {
 		if prefix := pathPrefixOf(other); !isServed[prefix] {
 			out.problem(warning.SharedHostIncomplete, p.intent.Path,
 				"requests for %s%s/ return 404 on this cluster, because they belong to %s, which does not run here: place all apps that share a host on the same clusters",
-				x.Host, prefix, other.Path)
+				host, prefix, other.Path)
 		}
 	}
-	h.ExceptPrefixes = longerPrefixes(p)
-	services := slices.Values(local)
-	if e.IsTerminated() {
-		services = p.state.ServicesWithCertificateOf(p.intent)
-	}
-	s := &h.Server
-	var hosts []string
-	for in := range services {
+	return local
+}
+
+// planHTTPSServer sets x.Server to the server of the service's certificate, and returns the service that generates it.
+// That service also generates the Secret.
+func planHTTPSServer(p *service, x *Ingress) (owner intent.Path) {
+	s := &x.Server
+	for in := range p.state.ServicesWithCertificateOf(p.intent) {
 		if !p.isExposedHere(in) {
 			continue
 		}
-		if s.Owner == "" {
-			s.Owner = in.Path
-		}
-		host := p.state.ExternalHost(in)
-		s.HasSeveralHosts = s.HasSeveralHosts || host != x.Host
-		if s.Owner == p.intent.Path {
-			hosts = append(hosts, host)
+		owner = cmp.Or(owner, in.Path)
+		hosts := p.state.ExternalHosts(in)
+		s.HasSeveralHosts = s.HasSeveralHosts || !slices.Equal(hosts, x.Hosts[:1])
+		if owner == p.intent.Path {
+			s.Hosts = append(s.Hosts, hosts...)
 			s.Services = append(s.Services, in.Path)
 		} else if s.HasSeveralHosts {
 			break // there may be thousands
 		}
 	}
-	s.Hosts = withoutCoveredHosts(sorted.Unique(hosts))
-	if x.Certificates != nil && s.Owner != p.intent.Path {
+	if x.Certificates != nil && owner != p.intent.Path {
 		x.Certificates = nil
-		x.Credential = naming.Object(s.Owner, naming.External)
+		x.Credential = naming.Object(owner, naming.External)
 	}
-	x.VirtualHost = h
+	return owner
 }
 
-// longerPrefixes returns the path prefixes below the service's own prefix that belong to other services with
-// the same host.
-func longerPrefixes(p *service) (prefixes []string) {
-	for _, other := range p.state.ServicesOfHost(p.intent) {
+// longerPrefixes returns the path prefixes below the service's own prefix that belong to other services with host.
+func longerPrefixes(p *service, host string) (prefixes []string) {
+	for _, other := range p.state.ServicesOfHost(p.intent, host) {
 		if prefix := pathPrefixOf(other); strings.HasPrefix(prefix, p.spec.PathPrefix()+"/") {
 			prefixes = append(prefixes, prefix)
 		}

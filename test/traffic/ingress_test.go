@@ -43,13 +43,17 @@ func (s *ingressApp) expose(t *testing.T, service, protocol string, port int, ho
 	return s.exposeWith(t, service, protocol, port, host, "", fields)
 }
 
-// exposeWith is like expose, with more fields in the document's expose.
-func (s *ingressApp) exposeWith(t *testing.T, service, protocol string, port int, host, exposure, fields string) string {
+// exposeWith is like expose, for space-separated hosts, and with more fields in the document's expose.
+func (s *ingressApp) exposeWith(t *testing.T, service, protocol string, port int, hosts, exposure, fields string) string {
 	t.Helper()
+	var names []string
+	for host := range strings.FieldsSeq(hosts) {
+		names = append(names, `"`+host+`.${NS}.example"`)
+	}
 	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: "${NS}"}, spec: {selector: {app: site}, ports: [{name: %s, port: %d}]}}`,
 		service, strings.ToLower(protocol), port))
-	return serviceDoc(service, "site", fmt.Sprintf(`port: %d, targetPort: %[1]d, protocol: %s, expose: {hosts: ["%s.${NS}.example"], %s}, %s`,
-		port, protocol, host, exposure, fields))
+	return serviceDoc(service, "site", fmt.Sprintf(`port: %d, targetPort: %[1]d, protocol: %s, expose: {hosts: [%s], %s}, %s`,
+		port, protocol, strings.Join(names, ", "), exposure, fields))
 }
 
 // applyWithSecrets applies intents, and then the Secrets of the cluster's bundle.
@@ -185,6 +189,38 @@ func TestIngressTLS(t *testing.T) {
 	expectAtIngress(t, stranger, mesh.NoAnswer, 0, "https://vault.${NS}.example/")
 	expectAtIngress(t, stranger, mesh.NoAnswer, 0, "https://VAULT.${NS}.example/")
 	expectAtIngress(t, partner, http.StatusOK, 8443, "https://vault.${NS}.example/")
+}
+
+// TestIngressSeveralHosts tests services with several hosts, of which they share only some.
+func TestIngressSeveralHosts(t *testing.T) {
+	t.Parallel()
+	s := newIngressApp(t, 8001, 8002, 8003, 8004)
+	s.pod.Serve(t, tls.NewListener(s.pod.Listen(t, 8443), &tls.Config{Certificates: []tls.Certificate{s.ca.ServerCertificate(mesh.Expand(t, "*.${NS}.example"))}}))
+	certs := "httpsRedirect: true, tls: {" + s.certificateFields(t, "shop.${NS}.example www.${NS}.example api.${NS}.example") + "}"
+	partner, partnerIP := s.caller(t)
+	stranger, _ := s.caller(t)
+	s.applyWithSecrets(t, s.exposeWith(t, "pages", "HTTP", 8001, "shop www", certs, "")+
+		s.exposeWith(t, "api", "HTTP", 8002, "api www", "pathPrefix: /api, "+certs, "")+
+		s.exposeWith(t, "news", "HTTP", 8003, "news blog", "", "")+
+		s.exposeWith(t, "feed", "HTTP", 8004, "feed blog", "pathPrefix: /feed", "")+
+		s.exposeWith(t, "vault", "TLS", 8443, "vault safe", "", "")+outsideClientDoc("vault", "partner", partnerIP+"/32"))
+
+	for url, port := range map[string]int{
+		"shop.${NS}.example/": 8001, "shop.${NS}.example/api": 8001, "www.${NS}.example/": 8001, "www.${NS}.example/api": 8002, "api.${NS}.example/api": 8002,
+	} {
+		expectAtIngress(t, stranger, http.StatusOK, port, "https://"+url)
+		expectAtIngress(t, stranger, http.StatusMovedPermanently, 0, "http://"+url)
+	}
+	expectAtIngress(t, stranger, http.StatusNotFound, 0, "https://api.${NS}.example/")
+	for url, port := range map[string]int{
+		"news.${NS}.example/feed": 8003, "blog.${NS}.example/": 8003, "blog.${NS}.example/feed": 8004, "feed.${NS}.example/feed": 8004,
+	} {
+		expectAtIngress(t, stranger, http.StatusOK, port, "http://"+url)
+	}
+	for _, url := range []string{"https://vault.${NS}.example/", "https://safe.${NS}.example/"} {
+		expectAtIngress(t, partner, http.StatusOK, 8443, url)
+		expectAtIngress(t, stranger, mesh.NoAnswer, 0, url)
+	}
 }
 
 func outsideClientDoc(service, name, cidr string) string {

@@ -107,7 +107,7 @@ func (u *Updater) publish(st *state.State, names map[string]bool) {
 func externalNames(st *state.State) map[string]bool {
 	names := map[string]bool{}
 	for service := range st.List(intent.KindService, "") {
-		if host := st.ExternalHost(service); host != "" {
+		for _, host := range st.ExternalHosts(service) {
 			names[host] = true
 		}
 	}
@@ -131,11 +131,12 @@ func (u *Updater) affectedNames(old, next *state.State) map[string]bool {
 	for _, unit := range d.Units() {
 		for _, st := range []*state.State{d.Old, d.New} {
 			if o := st.Get(unit); o != nil && o.Kind() == intent.KindService {
-				names[st.ExternalHost(o)] = true
+				for _, host := range st.ExternalHosts(o) {
+					names[host] = true
+				}
 			}
 		}
 	}
-	delete(names, "")
 	return names
 }
 

@@ -28,7 +28,7 @@ func TestRecordsWaitForRollout(t *testing.T) {
 	}
 	store := fleettest.Fleet(t, 2)
 	service := *store.State().Get(fleettest.ServicePath(0, 0)).ServiceSpec()
-	service.Expose = &v1.Expose{Hosts: []string{name}}
+	service.Expose = &v1.Expose{Hosts: []string{"www.example.com", name}}
 	store.MustApply(t, cluster(0, "203.0.113.1"), cluster(1, "203.0.113.2"), fleettest.PutOp(t, fleettest.ServicePath(0, 0), &service))
 
 	z := newTestZone(t)

@@ -35,6 +35,8 @@ func TestObjectsInSharedNamespaces(t *testing.T) {
 		{security + "AuthorizationPolicy", deny + "rules: [{when: [{key: destination.port, values: ['15432']}]}]", ""},
 		{security + "AuthorizationPolicy", deny + "rules: [{when: [{key: destination.port, values: ['8443']}]}]", notGranted},
 		{security + "AuthorizationPolicy", deny + "rules: [{when: [{key: connection.sni, values: [bank.example]}]}]", notGranted},
+		{security + "AuthorizationPolicy", deny + "rules: [{when: [{key: connection.sni, values: [a.games.example, b.games.example]}]}]", ""},
+		{security + "AuthorizationPolicy", deny + "rules: [{when: [{key: connection.sni, values: [a.games.example, bank.example]}]}]", notGranted},
 		{security + "AuthorizationPolicy", deny + "rules: [{}]", notGranted},
 		{security + "AuthorizationPolicy", "selector: {matchLabels: {istio: in}}, rules: [{when: [{key: connection.sni, values: [a.games.example]}]}]", notGranted},
 		{security + "PeerAuthentication", "mtls: {mode: DISABLE}", notGranted},

@@ -198,13 +198,13 @@ func deniesOwnCalls(o *object) bool {
 		return false
 	}
 	isOwn := func(c *security.Condition) bool {
-		if len(c.Values) != 1 {
-			return false
+		isForeign := func(value string) bool {
+			isOwnPort := func(port int) bool { return strconv.Itoa(gateway.TargetPort(port)) == value }
+			matchesOwnHost := c.Key == "connection.sni" && ownHost(o, "", value) == ""
+			matchesOwnPort := c.Key == "destination.port" && slices.ContainsFunc(o.project.IngressPorts, isOwnPort)
+			return !matchesOwnHost && !matchesOwnPort
 		}
-		isOwnPort := func(port int) bool { return strconv.Itoa(gateway.TargetPort(port)) == c.Values[0] }
-		matchesOwnHost := c.Key == "connection.sni" && ownHost(o, "", c.Values[0]) == ""
-		matchesOwnPort := c.Key == "destination.port" && slices.ContainsFunc(o.project.IngressPorts, isOwnPort)
-		return matchesOwnHost || matchesOwnPort
+		return len(c.Values) > 0 && !slices.ContainsFunc(c.Values, isForeign)
 	}
 	return !slices.ContainsFunc(spec.Rules, func(r *security.Rule) bool { return !slices.ContainsFunc(r.When, isOwn) })
 }

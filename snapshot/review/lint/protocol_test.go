@@ -2,6 +2,7 @@ package lint
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -22,6 +23,7 @@ func TestProtocolChangeWarnings(t *testing.T) {
 	} {
 		spec := fleettest.ServiceSpec(0)
 		spec.Ports[0].Protocol = step.protocol
+		spec.Ports = slices.Insert(spec.Ports, 0, v1.ServicePort{Port: 81, Protocol: "TCP"}) // the order doesn't matter
 		got, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec))
 		if err != nil || !slices.Equal(got, step.want) {
 			t.Errorf("%s: got %q, %v, want %q", step.protocol, got, err, step.want)
@@ -38,7 +40,7 @@ func TestSkippedClientWarnings(t *testing.T) {
 		want           []string
 	}{
 		{limited, "clients: [till]", skipped},
-		{limited, "clients: [till], protocol: TCP, ports: [{port: 81, targetPort: 81}]", skipped},
+		{limited, "clients: [till], ports: [{port: 80, targetPort: 80, protocol: TCP}, {port: 81, targetPort: 81}]", skipped},
 		{limited, "clients: [till], protocol: TCP", nil},
 		{limited, "clients: [till], protocol: HTTP", nil},
 		{limited, "clients: [scraper]", nil},
@@ -46,7 +48,14 @@ func TestSkippedClientWarnings(t *testing.T) {
 		{"clients: [scraper]", "clients: [till]", nil},
 		{"clients: [{name: catalog, allow: [GET /]}]", "clients: [till]", nil},
 	} {
-		if got := warningsOfEdit(t, shopDocuments("", test.service), shopDocuments(test.group, test.service)); !slices.Equal(got, test.want) {
+		documents := func(group string) string {
+			text := shopDocuments(group, test.service)
+			if strings.Contains(test.service, "ports") {
+				return strings.Replace(text, "port: 80, targetPort: 80, ", "", 1)
+			}
+			return text
+		}
+		if got := warningsOfEdit(t, documents(""), documents(test.group)); !slices.Equal(got, test.want) {
 			t.Errorf("%s with %s: got %q, want %q", test.service, test.group, got, test.want)
 		}
 	}

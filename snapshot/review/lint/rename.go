@@ -2,6 +2,7 @@ package lint
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
@@ -30,19 +31,20 @@ func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.
 	return out
 }
 
-// externalRenameWarnings warns if a service stays exposed, but no service has its former external host.
-func externalRenameWarnings(old, next *state.State, before *intent.Object) []plan.Problem {
-	from := old.ExternalHost(before)
-	if from == "" || len(slices.Collect(next.ServicesWithExternalHost(from))) > 0 {
-		return nil
-	}
-	for _, after := range replacementsOf(old, next, before) {
-		if to := next.ExternalHost(after); to != "" {
-			return []plan.Problem{plan.NewProblem(warning.HostChanged, after.Path,
-				"calls from outside the mesh to the old host %s will fail: keep the old service until its callers use %s", from, to)}
+// externalRenameWarnings warns if a service stays exposed, but no service has one of its former external hosts.
+func externalRenameWarnings(old, next *state.State, before *intent.Object) (out []plan.Problem) {
+	for _, from := range old.ExternalHosts(before) {
+		if len(slices.Collect(next.ServicesWithExternalHost(from))) > 0 {
+			continue
+		}
+		services := replacementsOf(old, next, before)
+		if i := slices.IndexFunc(services, func(o *intent.Object) bool { return o.ServiceSpec().IsExposed() }); i >= 0 {
+			out = append(out, plan.NewProblem(warning.HostChanged, services[i].Path,
+				"calls from outside the mesh to the old host %s will fail: keep it in expose.hosts until its callers use %s",
+				from, strings.Join(next.ExternalHosts(services[i]), " or ")))
 		}
 	}
-	return nil
+	return out
 }
 
 // Renames returns the renames of services that have clients, given the changes between old and next.

@@ -37,7 +37,7 @@ func TestRouteWarnings(t *testing.T) {
 			"d": `{match: [{headers: {x-a: {exact: c}}, methods: [GET], clients: [web]}]}`,
 			"e": `{match: [{queryParams: {x-a: {exact: bc}}, methods: [GET], clients: [web]}]}`,
 		}, []string{"b a"}},
-		{"connections go on", ", ports: [{port: 5432, protocol: TCP}]", map[string]string{
+		{"connections go on", ", {port: 5432, protocol: TCP}", map[string]string{
 			"a": `{priority: 1, timeout: 1s}`,
 			"b": `{split: [{weight: 100, version: {labels: {version: v1}}}]}`,
 		}, nil},
@@ -57,7 +57,7 @@ func TestRouteWarnings(t *testing.T) {
 				st = fleettest.PutJSON(t, st, n, path, body)
 			}
 			put(group, `{namespace: shop}`)
-			put(in, `{app: a, labels: {app: a}, serviceName: a, port: 80, protocol: HTTP`+test.ports+`}`)
+			put(in, `{app: a, labels: {app: a}, serviceName: a, ports: [{port: 80, protocol: HTTP}`+test.ports+`]}`)
 			put(in+"/clients/web", `{app: web, labels: {app: web}, namespaces: [], cidrs: []}`)
 			for name, spec := range test.rules {
 				put(in+"/routes/"+name, spec)

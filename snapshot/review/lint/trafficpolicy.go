@@ -31,7 +31,7 @@ func sidecarCallerClusters(st *state.State, service *intent.Object) []intent.Pat
 			lists = append(lists, st.ClientClusters(client))
 		}
 	}
-	if st.ExternalHost(service) != "" {
+	if service.ServiceSpec().IsExposed() {
 		add(st.ServerClusters(service), func(c *intent.Object) bool { return c.ClusterSpec().Gateway(v1.Ingress) != nil })
 	}
 	return state.UniteClusters(lists...)

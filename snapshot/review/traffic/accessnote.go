@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -55,8 +56,10 @@ func (c *comparison) exposureNotes(p intent.Path) []string {
 	}
 
 	spec := after.ServiceSpec()
-	host := next.ExternalHost(after)
-	if host != "" && (before == nil || !before.ServiceSpec().IsExposed()) {
+	added := slices.DeleteFunc(slices.Clone(next.ExternalHosts(after)), func(host string) bool {
+		return before != nil && slices.Contains(old.ExternalHosts(before), host)
+	})
+	if len(added) > 0 {
 		part := "all paths"
 		if !spec.IsHTTP() {
 			part = "the ports"
@@ -65,7 +68,7 @@ func (c *comparison) exposureNotes(p intent.Path) []string {
 		}
 		return []string{
 			fmt.Sprintf("the ingress gateways publish %s of %s as %s, whatever the app's own gateway routes allow",
-				part, next.Host(after), host),
+				part, next.Host(after), strings.Join(added, " and ")),
 		}
 	}
 	if next.GatewayClient(p) != nil && old.GatewayClient(p) == nil {

@@ -182,17 +182,19 @@ func (c *comparison) ingressDrains() (out []response.Drain) {
 	old := c.before.state
 	isListed := map[string]bool{} // several services may share a host
 	for _, path := range sortedKeys(clusters) {
-		d := response.Drain{
-			Intent:   path,
-			Host:     old.ExternalHost(old.Get(path)),
-			Clusters: c.groups.ofClasses(sorted.Unique(clusters[path])),
-			Cause:    response.DrainByIngress,
-		}
-		d.Text = fmt.Sprintf("open connections to %s on %s will be closed within %s, because the ingress gateway's server for its certificate changes",
-			d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
-		if !isListed[d.Text] {
-			out = append(out, d)
-			isListed[d.Text] = true
+		for _, host := range old.ExternalHosts(old.Get(path)) {
+			d := response.Drain{
+				Intent:   path,
+				Host:     host,
+				Clusters: c.groups.ofClasses(sorted.Unique(clusters[path])),
+				Cause:    response.DrainByIngress,
+			}
+			d.Text = fmt.Sprintf("open connections to %s on %s will be closed within %s, because the ingress gateway's server for its certificate changes",
+				d.Host, listClusters(c.groups.groups, d.Clusters), drainTime)
+			if !isListed[d.Text] {
+				out = append(out, d)
+				isListed[d.Text] = true
+			}
 		}
 	}
 	return out
@@ -204,7 +206,7 @@ type serviceOnCluster struct{ service, cluster intent.Path }
 func (s *graphBuilder) httpsServers(units []intent.Path) map[serviceOnCluster]string {
 	out := map[serviceOnCluster]string{}
 	for _, owner := range servicesOf(s.state, units) {
-		if s.state.ExternalHost(owner) == "" {
+		if !owner.ServiceSpec().IsExposed() {
 			continue
 		}
 		for _, cluster := range s.among(s.state.ServerClusters(owner)) {
