@@ -102,6 +102,7 @@ func TestWrongGuesses(t *testing.T) {
 		{"Service", "sessionAffinity: {header: a}", "trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: a}}}"},
 		{"Service", "timeout: 5s, retries: 3", "routes: [{name: a, timeout: 5s, retries: {attempts: 3}}]"},
 		{"Service", "routes: [{name: a, attempts: 3}]", "routes: [{name: a, retries: {attempts: 3}}]"},
+		{"Service", "split: [{version: v1, weight: 100}]", "routes: [{name: a, split: [{version: {labels: {version: v1}}, weight: 100}]}]"},
 		{"Service", "allow: [GET /]", "clients: [{name: a, allow: [GET /]}]"},
 		{"Service", "externalSupport: true, externalName: a.example", "expose: {hosts: [a.example]}"},
 		{"Service", "external: {clientsOnly: true}", "expose: {}, outsideCallers: cidrs"},

@@ -3,6 +3,7 @@ package document
 import (
 	"cmp"
 	"maps"
+	"path"
 	"reflect"
 	"regexp"
 	"slices"
@@ -104,17 +105,17 @@ func (g guess) suggestField(t, root reflect.Type) (hint, meant string) {
 	return "valid fields are " + strings.Join(known, ", "), ""
 }
 
-// suggest returns the hint that names the fields. It also describes a single field that would reject the guess's value.
+// suggest returns the hint that names the fields. For a single field, it also says what is wrong with the guess's value there.
 func (g guess) suggest(found []suggestion) string {
 	var paths []string
 	for _, s := range found {
 		paths = append(paths, strings.Join(s.path, "."))
 	}
-	hint := "did you mean " + strings.Join(paths, " or ")
-	if len(found) == 1 && !found[0].accepts(g.value) {
-		hint += ", which is " + found[0].describe()
+	hint := "did you mean " + strings.Join(paths, " or ") + "?"
+	if len(found) == 1 {
+		hint += found[0].faultOf(g.value)
 	}
-	return hint + "?"
+	return hint
 }
 
 // nearestFields returns the fields in root that have the guess's name or meaning, and are fewest steps away from it.
@@ -138,24 +139,24 @@ func (g guess) nearestFields(root reflect.Type) []suggestion {
 	return found[:min(len(found), maxSuggestions)]
 }
 
-// findFields returns the fields with one of the names in the type t, which is at path.
-func findFields(t reflect.Type, path, names []string) (found []suggestion) {
+// findFields returns the fields with one of the names in the type t, which is at parent.
+func findFields(t reflect.Type, parent, names []string) (found []suggestion) {
 	switch t.Kind() {
 	case reflect.Pointer:
-		return findFields(t.Elem(), path, names)
+		return findFields(t.Elem(), parent, names)
 	case reflect.Map:
-		return findFields(t.Elem(), append(slices.Clone(path), "NAME"), names)
+		return findFields(t.Elem(), append(slices.Clone(parent), "NAME"), names)
 	case reflect.Slice:
-		path = slices.Clone(path)
-		path[len(path)-1] += "[]"
-		return findFields(t.Elem(), path, names)
+		parent = slices.Clone(parent)
+		parent[len(parent)-1] += "[]"
+		return findFields(t.Elem(), parent, names)
 	case reflect.Struct:
 		fields := FieldsOf(t)
 		for _, name := range slices.Sorted(maps.Keys(fields)) {
 			if name == "emco" || name == "state" { // people don't write them
 				continue
 			}
-			at := append(slices.Clone(path), name)
+			at := append(slices.Clone(parent), name)
 			if slices.Contains(names, name) {
 				found = append(found, suggestion{at, fields[name]})
 			}
@@ -184,25 +185,25 @@ func (f Field) hasTypeOfChoice(value any) bool {
 	return isString || len(f.choices) == 0
 }
 
-// accepts reports whether value has the field's type, and is among its choices if it has any.
-func (f Field) accepts(value any) bool {
-	if text, _ := value.(string); len(f.choices) > 0 {
-		return slices.Contains(f.choices, text)
+// faultOf returns a space and a sentence about the first fault that value would have in the field, or "".
+func (f Field) faultOf(value any) string {
+	if text, _ := value.(string); len(f.choices) > 0 && !slices.Contains(f.choices, text) {
+		return " It " + f.describeChoices()
 	}
 	var trial strictDecoder
-	trial.decode("/"+f.Name, value, reflect.New(f.Type).Elem())
-	return len(trial.violations) == 0
+	trial.decode("", value, reflect.New(f.Type).Elem())
+	switch {
+	case len(trial.violations) == 0:
+		return ""
+	case trial.violations[0].Field == "":
+		return " It " + trial.violations[0].Message
+	}
+	return " There, " + path.Base(trial.violations[0].Field) + " " + trial.violations[0].Message
 }
 
-// describe returns the values that the field accepts, such as "an object with the fields delay, abort".
-func (f Field) describe() string {
-	switch {
-	case len(f.choices) == 1:
-		return f.choices[0]
-	case len(f.choices) > 1:
-		return "one of " + strings.Join(f.choices, ", ")
-	case f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() == reflect.Struct:
-		return "an object with the fields " + strings.Join(slices.Sorted(maps.Keys(FieldsOf(f.Type.Elem()))), ", ")
+func (f Field) describeChoices() string {
+	if len(f.choices) == 1 {
+		return "must be " + f.choices[0]
 	}
-	return describeType(f.Type)
+	return "must be one of " + strings.Join(f.choices, ", ")
 }

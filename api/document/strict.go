@@ -167,7 +167,7 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 		case members[name] == "" && f.rejectsEmpty:
 			d.add(pointerTo(at, name), "must not be empty: write a value, or remove the field to use the default")
 		case !f.hasTypeOfChoice(members[name]):
-			d.add(pointerTo(at, name), "must be "+f.describe())
+			d.add(pointerTo(at, name), f.describeChoices())
 		default:
 			d.decode(pointerTo(at, name), members[name], out.FieldByIndex(f.Index))
 		}
@@ -188,9 +188,15 @@ func (d *strictDecoder) assignFields(at string, members map[string]any, out refl
 // pointerTo returns the JSON pointer of a member of the object at the pointer at.
 func pointerTo(at, name string) string { return at + "/" + problem.EscapePointer(field.Clip(name)) }
 
+// maxListedFields is the number of fields up to which the message for a wrong value lists an object's fields.
+const maxListedFields = 5
+
 // describeMismatch returns the message for a value that can't be decoded into the type t.
 func describeMismatch(at string, value any, t reflect.Type) string {
 	message := "must be " + describeType(t)
+	if t.Kind() == reflect.Struct && message == "must be an object" && len(FieldsOf(t)) <= maxListedFields {
+		return message + " with the fields " + strings.Join(slices.Sorted(maps.Keys(FieldsOf(t))), ", ")
+	}
 	switch value.(type) {
 	case bool, json.Number:
 		if t.Kind() == reflect.String || t.Implements(reflect.TypeFor[v1.Shorthand]()) {
