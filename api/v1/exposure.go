@@ -243,7 +243,8 @@ func (s *ServiceSpec) validateExpose(v *field.Violations) {
 	for i, host := range x.Hosts {
 		for _, e := range exposures {
 			if strings.HasPrefix(host, "*.") && e.IngressPort == IngressHTTPS && !e.Port.Protocol.IsHTTP() {
-				v.In("hosts").At(i).Add("a wildcard requires HTTP, but port %d is %s: specify a full host name", e.Port.Port, e.Port.Protocol)
+				v.In("hosts").At(i).Add("a wildcard requires HTTP, but port %d is %s: specify a full host name",
+					e.Port.Port, e.Port.Protocol)
 			}
 		}
 	}

@@ -47,7 +47,8 @@ func (tx *txn) checkConfigSourceHosts(o *intent.Object, spec *v1.ClusterSpec) er
 	for i, a := range spec.ConfigSourceHosts {
 		for other := range tx.next.Lookup(state.ByConfigSourceHost, a) {
 			if other != o.Path {
-				v.In("spec").In("configSourceHosts").At(i).Add("%q is already in the configSourceHosts of cluster %s", a, other.ShortClusterName())
+				v.In("spec").In("configSourceHosts").At(i).Add("%q is already in the configSourceHosts of cluster %s",
+					a, other.ShortClusterName())
 			}
 		}
 	}

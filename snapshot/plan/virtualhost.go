@@ -69,7 +69,11 @@ func planVirtualHosts(p *service, x *Ingress, e *v1.Exposure, out *report) {
 			}
 		}
 
-		h := VirtualHost{PathPrefix: p.spec.PathPrefix(), ExceptPrefixes: longerPrefixes(p, host), ServerOwner: cmp.Or(httpsOwner, local[0].Path)}
+		h := VirtualHost{
+			PathPrefix:     p.spec.PathPrefix(),
+			ExceptPrefixes: longerPrefixes(p, host),
+			ServerOwner:    cmp.Or(httpsOwner, local[0].Path),
+		}
 		i := slices.IndexFunc(x.VirtualHosts, func(other VirtualHost) bool {
 			return other.ServerOwner == h.ServerOwner && slices.Equal(other.ExceptPrefixes, h.ExceptPrefixes)
 		})

@@ -47,7 +47,7 @@ func newSetStatus(conn *cli.Connection) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return cli.PrintValue(cmd.OutOrStdout(), f, response.List[response.ApplySet]{Items: sets}, func(w io.Writer) { writeSets(w, sets...) })
+				return cli.PrintValue(cmd.OutOrStdout(), f, sets, func(w io.Writer) { writeSets(w, sets...) })
 			}
 			set, err := c.ApplySet(cmd.Context(), args[0])
 			if err != nil {

@@ -195,7 +195,8 @@ func (g *group) addPeers() {
 			a.services[0].todos.add("\"callsBetweenReplicas: allow\" allows calls from every pod with service account %s. Check that no unrelated app uses that account.",
 				a.account)
 		} else {
-			a.services[0].todos.add("If replicas with service account %s connect to these pods, set callsBetweenReplicas: allow.", a.account)
+			a.services[0].todos.add("If replicas with service account %s connect to these pods, set callsBetweenReplicas: allow.",
+				a.account)
 		}
 	}
 }

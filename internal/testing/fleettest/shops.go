@@ -55,7 +55,10 @@ func ChainService(app string) intent.Path {
 
 // ChainServiceSpec returns the spec of a [ChainService].
 func ChainServiceSpec(app string) *v1.ServiceSpec {
-	return &v1.ServiceSpec{App: app, Labels: map[string]string{"app": app}, ServiceName: app, Ports: []v1.ServicePort{{Port: 8080, Protocol: "HTTP"}}}
+	return &v1.ServiceSpec{
+		App: app, Labels: map[string]string{"app": app}, ServiceName: app,
+		Ports: []v1.ServicePort{{Port: 8080, Protocol: "HTTP"}},
+	}
 }
 
 // Ops returns the operations that store the chain: first the clusters, then the intents. The result may exceed

@@ -194,7 +194,8 @@ func (t *trace) departToInstance(c *serviceCalls, r *plan.CallerRoutes, who plan
 			mode = r.Service.EffectiveTLSMode()
 		}
 		d.routes = directRoutes(servers[i], mode)
-		d.unevaluated = append(c.unevaluatedForHost(from, hostUse{host: t.host, ruleNamespace: who.Namespace}), c.unevaluatedAtProxy(from, false)...)
+		use := hostUse{host: t.host, ruleNamespace: who.Namespace}
+		d.unevaluated = append(c.unevaluatedForHost(from, use), c.unevaluatedAtProxy(from, false)...)
 		d.name = t.newHop(response.HopName, t.cluster, passes("%s resolves the service as %s", &t.app, t.host))
 	}
 	return d
