@@ -34,7 +34,7 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	h.Put(t, group, placement)
 	waitForBundle(t, h, i, "edge/shop-1")
 	backup := filepath.Join(t.TempDir(), "backup")
-	h.Run(t, "", "admin", "backup", "--output", backup)
+	h.Run(t, "", "admin", "backup", "--out", backup)
 
 	h.Run(t, "", "apply", "-f", exampleFile)
 	waitForBundle(t, h, i, "edge/shop-1")

@@ -213,7 +213,7 @@ func TestInstallOnce(t *testing.T) {
 	// After the store is lost and rebuilt, nothing is deleted, even if the new store has more revisions than
 	// the old store.
 	backup := c.file("backup")
-	node.Run(t, "", "admin", "backup", "--output", backup)
+	node.Run(t, "", "admin", "backup", "--out", backup)
 	loseStore := func() {
 		node.Kill()
 		testfile.Remove(t, node.Dir)
