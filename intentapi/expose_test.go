@@ -1,12 +1,17 @@
 package intentapi_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/raftstore"
 )
 
 // startWithIngress returns a server whose cluster edge-1 runs the app basket, and has an ingress gateway.
@@ -123,11 +128,36 @@ func TestChangedHosts(t *testing.T) {
 	s := startWithIngress(t)
 	var out transcript
 	withHosts := func(hosts string) string {
-		return basketService("basket", "expose: {hosts: ["+hosts+"], tls: {credentialName: shop}}")
+		return basketService("basket", "expose: {hosts: ["+hosts+"], tls: {credentialName: shop}, httpsRedirect: true}")
 	}
 	s.must(200, "POST", "/v2/apply?confirm=true", withHosts("a.example, b.example"))
 	out.apply(s, "another order", "?dryRun=true", withHosts("b.example, a.example"))
 	out.apply(s, "a third host", "?dryRun=true", withHosts("a.example, b.example, c.example"))
 	out.apply(s, "without the second host", "?dryRun=true", withHosts("a.example"))
+	out.apply(s, "without the certificate", "?dryRun=true", basketService("basket", "expose: {hosts: [a.example, b.example]}"))
+	s.patchSpec(edge1URL, `"dns":{"provider":"aws","zone":"a.example"}`)
+	out.apply(s, "a host outside the DNS zone", "", withHosts("a.example, www.a.example, b.example"))
+	out.apply(s, "a path without the certificate", "", yamlDocument("Service", "name: api, project: shop, group: production",
+		"app: basket, labels: {app: api}, port: 80, protocol: HTTP, expose: {hosts: [a.example], pathPrefix: /api}"))
 	golden.Check(t, "testdata/changed-hosts.txt", out.String())
+}
+
+// listedNames stands for the DNS updater, and reports each name that it is asked about.
+type listedNames struct{}
+
+func (listedNames) Status(_ context.Context, _ *state.State, names []string) (out []response.DNSName) {
+	for _, name := range names {
+		out = append(out, response.DNSName{Name: name, Records: []response.DNSRecord{}, State: response.DNSPending})
+	}
+	return out
+}
+
+// TestDNSNamesDuringRollout checks that the status lists the names that DNS still has.
+func TestDNSNamesDuringRollout(t *testing.T) {
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.DNSNames = listedNames{} })
+	s.fleet()
+	s.must(200, "PUT", edge1URL, edge1WithIngress)
+	s.must(200, "POST", "/v2/apply?confirm=true", basketService("basket", "expose: {hosts: [a.example, b.example]}"))
+	s.must(202, "POST", "/v2/apply"+serverFirst+"&confirm=true", basketService("basket", "expose: {hosts: [a.example, c.example]}"))
+	diff(t, "the names", listedNames{}.Status(t.Context(), nil, []string{"a.example", "b.example"}), s.intentStatus(servicePath).DNSNames)
 }

@@ -221,7 +221,7 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 		if !isVisibleService || !r.State.IsAppOnCluster(unit.Group(), o.ServiceSpec().App, cluster) { // only the service's clients may run there
 			continue
 		}
-		for _, host := range r.State.ExternalHosts(o) {
+		for _, host := range r.publishedHosts(o) {
 			if zone.Contains(host) {
 				names = append(names, host)
 			}
@@ -234,9 +234,18 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 func (r *request) serviceDNSNames(services []*intent.Object) []response.DNSName {
 	var names []string
 	for _, o := range services {
-		names = append(names, r.State.ExternalHosts(o)...)
+		names = append(names, r.publishedHosts(o)...)
 	}
 	return r.dnsNames(names)
+}
+
+// publishedHosts returns the service's external hosts before the running rollouts, because DNS waits for their end.
+func (r *request) publishedHosts(service *intent.Object) []string {
+	st := r.State.BeforeRollouts()
+	if before := st.Get(service.Path); before != nil {
+		return st.ExternalHosts(before)
+	}
+	return nil
 }
 
 // dnsNames returns the state of at most MaxPage of the names. It modifies names.

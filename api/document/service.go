@@ -32,8 +32,8 @@ func (d *decoder) setService(o *Decoded, spec *v1.ServiceDocumentSpec) {
 
 // checkPortForm checks that spec has either a single port or a list, and lets errors name the fields of a single port.
 func (d *decoder) checkPortForm(o *Decoded, spec *v1.ServiceDocumentSpec) {
-	if len(spec.Ports) > 0 {
-		const mixed = "can't be combined with ports: list all ports in ports, each with its protocol and targetPort"
+	if spec.Ports != nil {
+		const mixed = "can't be combined with ports: remove port, protocol and targetPort (in a patch, set them to null), and list all ports in ports"
 		switch {
 		case spec.Port != 0:
 			d.refuse("/spec/port", mixed)
@@ -41,6 +41,8 @@ func (d *decoder) checkPortForm(o *Decoded, spec *v1.ServiceDocumentSpec) {
 			d.refuse("/spec/protocol", mixed)
 		case spec.TargetPort != 0:
 			d.refuse("/spec/targetPort", mixed)
+		case len(spec.Ports) == 0:
+			d.refuse("/spec/ports", "must list at least one port")
 		}
 		return
 	}

@@ -370,7 +370,8 @@ const (
 	NotPruned Name = "NotPruned"
 	// PrivateKeyUnencrypted means that a private key is stored without encryption.
 	PrivateKeyUnencrypted Name = "PrivateKeyUnencrypted"
-	// ProtocolChanged means that a service's port changes between HTTP and TCP.
+	// ProtocolChanged means that a service's port changes between HTTP and TCP, or that ingress gateways stop terminating
+	// TLS for it.
 	ProtocolChanged Name = "ProtocolChanged"
 	// PruningRequired means that a write deletes objects that stay in effect unless the tool that applies the bundle prunes them.
 	PruningRequired Name = "PruningRequired"

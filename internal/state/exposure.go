@@ -205,7 +205,9 @@ func (f *conflictFinder) findSameExternalName(host string, e *v1.Exposure) {
 		theirs := other.ServiceSpec()
 		isSameService := intent.IsSameService(f.own, other)
 		isDivisible := canDivide(other)
-		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
+		isSameProject := f.own.Path.Project() == other.Path.Project()
+		wantsOtherPaths := isSameProject && theirs.HTTPExposure() != nil && spec.PathPrefix() != theirs.PathPrefix()
+		isDivided := isDivisible && wantsOtherPaths
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			claimed := func(port v1.IngressPort, remedy string) {
 				v.In("expose").In("hosts").Add("%q is already claimed on the %s port of the ingress gateways in cluster %s by %s: %s",
@@ -223,11 +225,13 @@ func (f *conflictFinder) findSameExternalName(host string, e *v1.Exposure) {
 				}
 			case isHTTP && isDivisible:
 				claimed(e.IngressPort, "choose another host or expose.pathPrefix")
+			case isHTTP && wantsOtherPaths && (spec.RedirectsToHTTPS() || theirs.RedirectsToHTTPS()):
+				claimed(v1.IngressHTTP, "to share the host, use the same tls and httpsRedirect")
 			case usesPort(theirs, e.IngressPort):
 				claimed(e.IngressPort, "choose another host")
 			case isHTTP && spec.RedirectsToHTTPS() && usesPort(theirs, v1.IngressHTTP):
 				claimed(v1.IngressHTTP, "choose another host, or omit expose.httpsRedirect")
-			case f.own.Path.Project() != other.Path.Project() && usesBrowserPort(theirs):
+			case !isSameProject && usesBrowserPort(theirs):
 				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
 				v.In("expose").In("hosts").Add("%q on cluster %s is claimed by %s, and a name can belong to only one project across all ports: choose another host",
 					host, cluster, document.Mention(other.Path))

@@ -64,9 +64,11 @@ func planDNSRecords(p *service, x *Ingress, host string, out *report) []DNSRecor
 		return nil
 	}
 	if !zone.Contains(host) {
-		out.problem(warning.DNSNameNotPublished, p.intent.Path,
-			"%s is not published, because it is not in this cluster's DNS zone %s: choose a host in that zone",
-			host, zone.Zone)
+		if !slices.ContainsFunc(x.Hosts, zone.Contains) { // otherwise the host may be meant for another cluster's zone
+			out.problem(warning.DNSNameNotPublished, p.intent.Path,
+				"%s is not published, because it is not in this cluster's DNS zone %s: choose a host in that zone",
+				host, zone.Zone)
+		}
 		return nil
 	}
 	if zone.IsRFC2136() {

@@ -59,6 +59,7 @@ func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path
 	w.add(trustDomainWarnings(d.Old, d.Changes))
 	w.add(renameWarnings(d.Old, d.New, d.Changes))
 	w.add(protocolChangeWarnings(d.Changes))
+	w.add(exposureWarnings(d.New, d.Changes))
 	w.add(inheritedClientWarnings(d.New, d.Changes))
 	w.add(drainingRouteWarnings(d.New, d.Changes))
 	w.add(lostRouteWarnings(ctx, d))
