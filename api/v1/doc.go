@@ -39,7 +39,7 @@
 //
 //  1. Add the field to [ServiceSpec], with a comment and a json tag that has omitempty. If all Services that describe one
 //     Kubernetes Service must agree on it, tag it service:"shared".
-//  2. Check it in [ServiceSpec.Validate].
+//  2. Check it in [ServiceSpec.Validate], and add it to EMCO's form of a service in intentapi/emco/inbound.go.
 //  3. The field is stored, so older nodes must not receive it. Run `go test ./internal/state -run StoredFields -update`. If the test says that
 //     the format is released, add a format, as raftstore/DESIGN.md describes under Formats.
 //  4. Use the field in package snapshot/plan, and render the result in package snapshot/generate. Apply its default there, so

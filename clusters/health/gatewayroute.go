@@ -64,12 +64,12 @@ func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
 	allRoutes := r.table.find("VirtualService", func(o *intent.RoutingFacts) bool {
 		return slices.Contains(o.Destinations, c.kubernetesName)
 	})
-	hasExternalSupport := slices.ContainsFunc(r.intents.IntentsOfService(c.Object), func(service *intent.Object) bool {
+	hasExposure := slices.ContainsFunc(r.intents.IntentsOfService(c.Object), func(service *intent.Object) bool {
 		return service.ServiceSpec().IsExposed()
 	})
 	for _, g := range r.ingresses {
 		routes := filter(allRoutes, g.hasRoute)
-		isExposed := g.isRecorded && hasExternalSupport
+		isExposed := g.isRecorded && hasExposure
 		isClient := g.isRecorded && r.intents.GatewayClient(c.Path) != nil
 		areRoutesAdmitted := len(routes) > 0 && r.mayAdmitGateway(c, g)
 
