@@ -186,10 +186,15 @@ func connectProxy(t *testing.T, i *istiod.Istiod, pod string, acknowledges bool)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if acknowledges {
-		request.VersionInfo, request.ResponseNonce = response.VersionInfo, response.Nonce
-		if err := stream.Send(request); err != nil {
-			t.Fatal(err)
-		}
+	if !acknowledges {
+		return
 	}
+	go func() { // istiod may push again while it starts; the stream ends with the test
+		for err == nil {
+			request.VersionInfo, request.ResponseNonce = response.VersionInfo, response.Nonce
+			if err = stream.Send(request); err == nil {
+				response, err = stream.Recv()
+			}
+		}
+	}()
 }
