@@ -80,10 +80,20 @@ func (h *hub) renewCertificates(t *testing.T) {
 	})
 }
 
+// replacePods deletes pods of the hub, and waits until they are gone. kubectl's own wait never ends if the StatefulSet has
+// already replaced a pod when kubectl starts to watch it (https://github.com/kubernetes/kubernetes/issues/135562).
+func (h *hub) replacePods(t *testing.T, names string) {
+	t.Helper()
+	const listUIDs = "kubectl -n meshwright get pods --no-headers -o custom-columns=:metadata.uid "
+	old := strings.Join(strings.Fields(h.Run(t, listUIDs+names)), "|")
+	h.Run(t, "kubectl -n meshwright delete pod --wait=false "+names)
+	h.Await(t, "uids=$("+listUIDs+"); ! grep -E '"+old+"' <<<$uids")
+}
+
 func (h *hub) deleteLeader(t *testing.T) {
 	leader := h.awaitMembers(t, 3)
 	h.writer.during(t, func() {
-		h.Run(t, "kubectl -n meshwright delete pod "+leader)
+		h.replacePods(t, leader)
 		h.awaitMembers(t, 3)
 	})
 }
@@ -155,8 +165,8 @@ const controlPlane = "--selector 'app.kubernetes.io/instance in (agent, istiod)'
 func (f *fleet) loseMajority(t *testing.T) {
 	h := f.hub
 	h.await(t, "meshwright admin members", `(?m)^meshwright-0\S+ +voter +\w+ +\d+ +0 `)
-	h.Run(t, `kubectl -n meshwright delete persistentvolumeclaim data-meshwright-{1,2} --wait=false
-		kubectl -n meshwright delete pod meshwright-{1,2}`)
+	h.Run(t, "kubectl -n meshwright delete persistentvolumeclaim data-meshwright-{1,2} --wait=false")
+	h.replacePods(t, "meshwright-1 meshwright-2")
 	h.await(t, "kubectl -n meshwright get pods --no-headers", `^(meshwright-\d +0/1 +Running .*\n){3}$`)
 	h.follow(t, "recovery.pod=meshwright-0")
 
@@ -213,6 +223,6 @@ func (h *hub) correctImage(t *testing.T) {
 
 	h.shell.Exec(t, helmUpgrade+"--set image.tag=1")
 	h.await(t, "kubectl -n meshwright get pod meshwright-2", "Running")
-	h.Run(t, "kubectl -n meshwright delete pod meshwright-0 meshwright-1")
+	h.replacePods(t, "meshwright-0 meshwright-1")
 	h.awaitMembers(t, 3)
 }

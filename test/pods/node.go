@@ -266,9 +266,9 @@ func (n *Node) Apply(t *testing.T, manifests string) {
 }
 
 // Try runs a command with bash in the node's directory, and returns its output with surrounding white space
-// trimmed. The error also includes the output.
+// trimmed. The error also includes the output. A command that hangs is ended after [patience].
 func (n *Node) Try(command string) (string, error) {
-	args := append(n.Prefix(n.dir), "bash", "-o", "pipefail", "-ec", command)
+	args := append(n.Prefix(n.dir), "timeout", "--verbose", fmt.Sprint(patience.Seconds()), "bash", "-o", "pipefail", "-ec", command)
 	out, err := exec.Command(args[0], args[1:]...).CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("%s: %w\n%s", command, err, out)
