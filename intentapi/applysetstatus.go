@@ -246,8 +246,11 @@ func judgeSetClusters(set *response.ApplySet) (_ response.ApplySetState, message
 			if c.Sync.State == response.StateInSync {
 				condition = c.Health
 			}
-			return candidate.state, strings.TrimSuffix(fmt.Sprintf("%s is %s on %s: %s", document.Name(c.Document),
-				condition.State, intent.FormatClusters(c.Cluster), condition.Message), ": ")
+			text := fmt.Sprintf("%s is %s", document.Name(c.Document), condition.State)
+			if c.Document.Kind() != intent.KindCluster {
+				text += " on " + intent.FormatClusters(c.Cluster)
+			}
+			return candidate.state, strings.TrimSuffix(text+": "+condition.Message, ": ")
 		}
 	}
 

@@ -3,6 +3,7 @@ package intentapi_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -201,10 +202,21 @@ func TestEachWarning(t *testing.T) {
 			diff(t, "create again", any(said), s.must(201, "PUT", test.path, test.body).warnings(t))
 			for i, w := range warnings {
 				want := []warning.Warning{warning.About(test.names[i], keyOf(w[0]), w[1])}
-				diff(t, "status of "+w[0], want, s.must(200, "GET", urlOf(w[0])+"/status", "").namedWarnings(t))
+				diff(t, "status of "+w[0], want, s.warningsAndProblems(urlOf(w[0])))
 			}
 		})
 	}
+}
+
+// warningsAndProblems returns the warnings in an intent's status, followed by its distinct problems.
+func (s *server) warningsAndProblems(path string) []warning.Warning {
+	status := s.intentStatus(path)
+	for _, d := range status.Clusters {
+		for _, p := range d.Problems {
+			status.Warnings = append(status.Warnings, warning.About(p.Name, p.Intent, p.Message))
+		}
+	}
+	return slices.Compact(status.Warnings)
 }
 
 // TestDeletionWarnings checks that a deletion that affects who may call a service returns warnings.

@@ -2,9 +2,11 @@ package intentapi
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
@@ -15,7 +17,8 @@ func getDiagnosis(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	status := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
-	out := response.Diagnosis{Cluster: status.Cluster, Sync: status.Sync, Health: status.Health}
+	out := response.Diagnosis{Cluster: status.Cluster, Sync: status.Sync, Health: status.Health, Problems: status.Problems}
+	out.Warnings = slices.DeleteFunc(status.Warnings, func(w warning.Warning) bool { return !slices.Contains(warning.Tolerated, w.Name) })
 	report := r.Delivery.Health(r.Context, r.State, p)
 	canSee := func(subject intent.Path) bool { return r.CanSee(p, subject) }
 	out.Findings, out.Hidden = report.Findings("", canSee, r.CanRead)

@@ -187,7 +187,8 @@ func TestPolicyLimit(t *testing.T) {
 	expect(s.do("PATCH", "/v2/projects/shop/groups/store", `{"spec": {"clients": ["audit"]}}`, mergePatchHeader), 422, "would generate a policy with 513"+advice)
 	s.connectAndConfirm("edge-1", "edge-2")
 	expect(s.do("GET", "/v2/projects/shop/groups/store/services/stock/status", ""), 200, `"reason":"Incomplete"`)
-	expect(s.do("GET", "/v2/clusters/acme~edge-1/status", ""), 200, `"reason":"Incomplete"`)
+	expect(s.do("GET", "/v2/clusters/acme~edge-1/status", ""), 200, `"problems":[{"name":"ObjectTooLarge"`)
+	diff(t, "the clusters that need attention", map[string]string{"acme/edge-1": "InSync "}, s.attention())
 	s.must(200, "DELETE", "/v2/projects/shop/groups/store/services/stock/clients/c599", "")
 }
 

@@ -451,14 +451,17 @@ func TestStatusWithoutMesh(t *testing.T) {
 	path := s.fleetWithoutMesh()
 	report := s.must(200, "GET", urlOf(path)+"/status", "").decoded(t).(map[string]any)
 	delete(report, "revision")
-	diff(t, "status", parse(t, `{"path":"`+string(keyOf(path))+`","warnings":[],"clusters":[
+	diff(t, "status", parse(t, `{"path":"`+string(keyOf(path))+`",
+		"warnings":[{"name":"ManualForwardingRequired","object":"service/shop/production/clock","subject":"service shop/production/clock",
+		 "message":"on acme/edge-2, the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
+		"clusters":[
 		{"cluster":"acme/edge-1","problems":[],
 		 "sync":{"state":"Offline","reason":"NeverSeen","message":"Service, NetworkPolicy: delivered in the cluster's bundle, but the installer has not reported"},
 		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"NetworkPolicy","namespace":"shop","name":"mw-shop-production-clock-NAME"}]},
-		{"cluster":"acme/edge-2","sync":{"state":"Failed","reason":"Incomplete","message":"some of the intent's objects could not be generated: see problems"},
+		{"cluster":"acme/edge-2","problems":[],
+		 "sync":{"state":"Offline","reason":"NeverSeen","message":"Service, EndpointSlice: delivered in the cluster's bundle, but the installer has not reported"},
 		 "health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"},
-		 "problems":[{"name":"ManualForwardingRequired","intent":"`+string(keyOf(path))+`","message":"the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
 		withoutHashes(report))
 	s.must(422, "PUT", servicesPath+"/clock2", `{"spec":{"app":"basket","labels":{"app":"clock"},"serviceName":"clock2","port":123,"protocol":"UDP"}}`)

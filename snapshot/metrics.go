@@ -39,7 +39,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Name: "meshwright_snapshot_objects", Help: "Total number of Istio objects across all clusters. A shared object is counted once per cluster.",
 		}),
 		problems: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "meshwright_snapshot_problems", Help: "Number of problems that prevent an intent from being fully generated for a cluster.",
+			Name: "meshwright_snapshot_problems", Help: "Number of problems that fail an intent on a cluster, or that report stale keys of an issuer.",
 		}),
 		revision: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "meshwright_snapshot_revision", Help: "Store revision up to which configuration is built.",

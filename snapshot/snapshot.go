@@ -103,8 +103,8 @@ func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 	return out
 }
 
-// Problems returns the problems that prevent the intent at p, or its descendants, from being fully generated
-// for the cluster. An empty p means all intents.
+// Problems returns the problems of the intent at p and its descendants on the cluster, including those that don't
+// fail an intent. An empty p means all intents.
 func (s *Snapshot) Problems(p intent.Path) []plan.Problem {
 	var out []plan.Problem
 	for _, made := range s.unitsBelow(p) {

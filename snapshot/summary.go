@@ -3,6 +3,7 @@ package snapshot
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -25,7 +26,7 @@ type Summary struct {
 
 // viewSummary is the part of a Summary that clusters with the same view share.
 type viewSummary struct {
-	Problems int // the number of problems in the snapshot
+	Problems ProblemCounts // must not be modified
 
 	hash    setHash       // the hash of all units, which identifies the view
 	unknown int           // number of units whose objects are missing; see generated.isUnknown
@@ -169,16 +170,15 @@ func (s *viewSummary) ofType(id resource.TypeID) typeSummary {
 // hasSameContent reports whether s and other summarize snapshots with the same content.
 func (s *Summary) hasSameContent(other *Summary) bool {
 	return s.Delivery == other.Delivery &&
-		s.Problems == other.Problems &&
+		maps.Equal(s.Problems, other.Problems) &&
 		s.ambient == other.ambient &&
 		slices.Equal(s.types, other.types)
 }
 
 // counted returns a summary whose hash and counters reflect d. Its types field is left empty.
 func (s *viewSummary) counted(d clusterDelta) *viewSummary {
-	next := &viewSummary{hash: d.hashAfter(s.hash), Problems: s.Problems, unknown: s.unknown, ambient: s.ambient}
+	next := &viewSummary{hash: d.hashAfter(s.hash), Problems: s.Problems.after(d), unknown: s.unknown, ambient: s.ambient}
 	count := func(g *generated, sign int) {
-		next.Problems += sign * len(g.problems)
 		if g.isUnknown {
 			next.unknown += sign
 		}

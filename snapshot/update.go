@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -240,7 +241,7 @@ func (u *stateUpdate) withoutKnownViews(clusters []intent.Path) (first, alike []
 func (u *stateUpdate) setSummary(cluster intent.Path, next *Summary) {
 	if before := u.summaries[cluster]; before != nil {
 		u.objects -= before.Len()
-		u.problems -= before.Problems
+		u.problems -= before.Problems.Count(warning.Name.NeedsAttention)
 	}
 	u.changed[cluster] = struct{}{}
 	if next == nil {
@@ -249,7 +250,7 @@ func (u *stateUpdate) setSummary(cluster intent.Path, next *Summary) {
 		return
 	}
 	u.objects += next.Len()
-	u.problems += next.Problems
+	u.problems += next.Problems.Count(warning.Name.NeedsAttention)
 	u.summaries[cluster] = next
 }
 

@@ -16,7 +16,7 @@ const (
 	SetPaused      ApplySetState = "Paused"      // a rollout of the documents waits for someone to resume or abort it
 	SetRollingOut  ApplySetState = "RollingOut"  // a rollout is delivering the documents
 	SetDrifted     ApplySetState = "Drifted"     // documents were changed by other means
-	SetFailed      ApplySetState = "Failed"      // a cluster has rejected objects, or they could not be generated
+	SetFailed      ApplySetState = "Failed"      // a cluster has rejected objects, or a problem fails one of the intents
 	SetProgressing ApplySetState = "Progressing" // a connected cluster is not ready, or no cluster has the documents yet
 	SetReady       ApplySetState = "Ready"       // all connected clusters have the documents, although some may be degraded
 )

@@ -28,8 +28,8 @@ type ClusterStatus struct {
 	// The changes between the last configuration that the cluster acknowledged and its current configuration. Omitted
 	// if there are none.
 	Pending  *PendingChanges   `json:"pending,omitempty"`
-	Problems []IntentProblem   `json:"problems"`
-	Warnings []warning.Warning `json:"warnings"` // about the intents that affect the cluster
+	Problems []IntentProblem   `json:"problems"` // the problems that fail an intent on the cluster; they don't affect `sync`
+	Warnings []warning.Warning `json:"warnings"` // about the intents that affect the cluster, including the problems that fail nothing
 	// The findings from the facts that the cluster's agent reports, as in the cluster's diagnosis.
 	Findings []ClusterFinding `json:"findings,omitempty"`
 	HubStatus

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/warning"
 )
 
 // Diagnosis compares the facts that a cluster's agent has reported with the cluster record and the intents.
@@ -15,6 +16,9 @@ type Diagnosis struct {
 	ReportedAt time.Time        `json:"reportedAt,omitzero"`
 	Findings   []ClusterFinding `json:"findings"`         // the findings, most severe first
 	Hidden     int              `json:"hidden,omitempty"` // number of findings about intents that the caller may not read
+	// The problems that fail an intent on the cluster, as in the cluster's status.
+	Problems []IntentProblem   `json:"problems"`
+	Warnings []warning.Warning `json:"warnings"` // the problems that fail nothing
 	// The calls that proxies have reported, most severe first. Includes only the records of apps that the caller may
 	// read.
 	FailedCalls []FailedCall `json:"failedCalls,omitempty"`

@@ -65,13 +65,13 @@ type FleetTotals struct {
 	Connected    int `json:"connected"`
 	Disconnected int `json:"disconnected"`
 	NeverSeen    int `json:"neverSeen"`
-	Behind       int `json:"behind"` // the number of clusters that lag behind, regardless of their state
-	WithProblems int `json:"withProblems"`
+	Behind       int `json:"behind"`       // the number of clusters that lag behind, regardless of their state
+	WithProblems int `json:"withProblems"` // the number of clusters on which a problem fails an intent
 	// The number of clusters whose configuration this node has not built yet, because the node has just started or the
 	// clusters are new. They are not counted in `behind` or `withProblems`.
 	Unknown int `json:"unknown"`
-	// The number of clusters that are Degraded or not InSync. Clusters that are planned, retired or only waiting for
-	// their first istiod are not counted.
+	// The number of clusters that are Degraded, are not InSync, or have problems. Clusters that are planned, retired or
+	// only waiting for their first istiod are not counted.
 	NeedsAttention   int `json:"needsAttention"`
 	WaitingForIstiod int `json:"waitingForIstiod,omitempty"` // the number of clusters whose agent has not had an istiod yet
 
@@ -82,10 +82,11 @@ type FleetTotals struct {
 // ListedCluster is a cluster that needs attention, or a group of clusters with identical status. For a group,
 // Lag is the largest lag.
 type ListedCluster struct {
-	Cluster string    `json:"cluster"` // the cluster, as provider/cluster, or the name of an entry in `clusterGroups`
-	Sync    Condition `json:"sync"`
-	Health  Condition `json:"health"`
-	Lag     Lag       `json:"lag"` // for a group of clusters, the largest lag of any cluster in the group
+	Cluster  string    `json:"cluster"` // the cluster, as provider/cluster, or the name of an entry in `clusterGroups`
+	Sync     Condition `json:"sync"`
+	Health   Condition `json:"health"`
+	Problems int       `json:"problems,omitempty"` // the number of problems that fail an intent on the cluster, or on each cluster of a group
+	Lag      Lag       `json:"lag"`                // for a group of clusters, the largest lag of any cluster in the group
 }
 
 // OrchestratorStatus says whether an orchestrator has received a node's latest event.
@@ -119,5 +120,5 @@ type FleetCluster struct {
 	Region   string            `json:"region,omitempty"`
 	Zone     string            `json:"zone,omitempty"`
 	Labels   map[string]string `json:"labels,omitempty"`
-	Problems int               `json:"problems,omitempty"` // the number of generation problems, including external generators that fail
+	Problems int               `json:"problems,omitempty"` // the number of problems that fail an intent or an external generator
 }

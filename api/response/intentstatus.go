@@ -18,7 +18,7 @@ type IntentStatus struct {
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 	// Why the intent produces no configuration for any cluster, or for any of the callers' clusters.
 	Message  string            `json:"message,omitempty"`
-	Warnings []warning.Warning `json:"warnings"` // about intents that are valid but probably a mistake
+	Warnings []warning.Warning `json:"warnings"` // probable mistakes, and the problems that fail nothing
 	HubStatus
 	// The external names of the services at or below the path, if the hub publishes them itself. Limited to one page.
 	DNSNames []DNSName `json:"dnsNames,omitempty"`
@@ -52,7 +52,7 @@ type IntentDelivery struct {
 	Sync     Condition       `json:"sync"`
 	Health   Condition       `json:"health"`
 	Objects  []ObjectRef     `json:"objects"`
-	Problems []IntentProblem `json:"problems"`
+	Problems []IntentProblem `json:"problems"` // the problems that fail the intent on the cluster
 	// The findings that affect the intent. Omitted for a group of clusters.
 	Findings []ClusterFinding `json:"findings,omitempty"`
 
@@ -61,7 +61,7 @@ type IntentDelivery struct {
 	IsOffline     bool        `json:"offline,omitempty"` // set only if the request has skipOffline=true, or the cluster is planned
 }
 
-// HasFailed reports whether some objects were rejected or could not be generated.
+// HasFailed reports whether some objects were rejected, or a problem fails the intent.
 func (d IntentDelivery) HasFailed() bool {
 	return d.Sync.State == StateFailed
 }
@@ -73,7 +73,8 @@ type ObjectRef struct {
 	Name      string `json:"name"`
 }
 
-// IntentProblem explains why an intent could not be fully generated for a cluster.
+// IntentProblem explains why an intent fails on a cluster: a declared call can't work there, the cluster admits more
+// than the intent says, or a part of the intent is omitted.
 type IntentProblem struct {
 	// The kind of problem. The write that causes the problem returns a warning with the same name.
 	Name    warning.Name `json:"name"`

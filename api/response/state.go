@@ -6,7 +6,7 @@ type State string
 
 // The sync states.
 const (
-	StateFailed     State = "Failed"     // part of the configuration is rejected, or could not be generated
+	StateFailed     State = "Failed"     // part of the configuration is rejected or incomplete
 	StateUnverified State = "Unverified" // there is no evidence that istiod or the API server has exactly the configuration
 	StatePending    State = "Pending"    // the configuration is on its way
 	StateOffline    State = "Offline"    // the cluster is not connected
@@ -19,7 +19,7 @@ var SyncStates = []State{StateFailed, StateUnverified, StatePending, StateOfflin
 // The reasons why a cluster is not in sync. Each reason belongs to one state.
 const (
 	ReasonRejected   = "Rejected"   // istiod, the agent or the installer rejects or ignores part of the configuration
-	ReasonIncomplete = "Incomplete" // part of the configuration could not be generated
+	ReasonIncomplete = "Incomplete" // an intent has a failing problem; for a whole cluster, the hub has had an internal error
 
 	ReasonNoEvidence     = "NoEvidence"     // the agent can't confirm what istiod uses, or no installer has reported
 	ReasonHistoryExpired = "HistoryExpired" // the last configuration that the cluster acknowledged is no longer in the history

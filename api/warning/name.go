@@ -156,6 +156,9 @@ const (
 	PreflightRefused Name = "PreflightRefused"
 	// SimpleTLSOnHTTPPort means that calls fail, because sidecars refuse an app's own TLS on an HTTP port.
 	SimpleTLSOnHTTPPort Name = "SimpleTLSOnHTTPPort"
+	// SharedPortRequiresTLS means that a service's plaintext callers are refused, because another service with the same pods
+	// and port requires mutual TLS.
+	SharedPortRequiresTLS Name = "SharedPortRequiresTLS"
 	// TargetPortUnknown means that calls fail if a port without a targetPort maps to a different pod port.
 	TargetPortUnknown Name = "TargetPortUnknown"
 	// TLSModeOverridden means that some calls use mutual TLS, although the service specifies another TLS mode.
@@ -180,13 +183,24 @@ const (
 	IPFamilyMismatch Name = "IPFamilyMismatch"
 	// KubernetesNameStaysLocal means that calls to a service's Kubernetes name don't reach other clusters.
 	KubernetesNameStaysLocal Name = "KubernetesNameStaysLocal"
+	// KubernetesNameUnweighted means that calls to a service's Kubernetes name stay in their cluster, and ignore the weights
+	// that the service gives to clusters.
+	KubernetesNameUnweighted Name = "KubernetesNameUnweighted"
 	// ManualForwardingRequired means that you must forward the calls that enter a cluster to a service without a mesh.
 	ManualForwardingRequired Name = "ManualForwardingRequired"
 	// PassthroughAtGateway means that other clusters can't reach a service, because its PASSTHROUGH load balancing also
 	// applies to the gateway.
 	PassthroughAtGateway Name = "PassthroughAtGateway"
-	// RemoteCallsNeedSidecar means that other clusters can't reach a service, because its pods have no sidecar.
+	// PerClusterNameInvalid means that a cluster's instances have no per-cluster name, because the name would be invalid.
+	PerClusterNameInvalid Name = "PerClusterNameInvalid"
+	// RemoteCallsNeedSidecar means that other clusters can't reach a cluster's instances, because their pods have no sidecar.
 	RemoteCallsNeedSidecar Name = "RemoteCallsNeedSidecar"
+	// RemoteNameConflict means that another cluster's instances receive no calls, because another intent uses the service's
+	// name there.
+	RemoteNameConflict Name = "RemoteNameConflict"
+	// ServiceUnreachable means that a cluster's clients can't reach any instance of a service. The message gives the reason
+	// for one serving cluster.
+	ServiceUnreachable Name = "ServiceUnreachable"
 	// TrustDomainListLong means that a client's policy lists so many trust domains that calls slow down.
 	TrustDomainListLong Name = "TrustDomainListLong"
 )
@@ -300,7 +314,7 @@ const (
 	AddressConflict Name = "AddressConflict"
 	// ExposureConflict means that a service is not exposed on a cluster, because of a conflict.
 	ExposureConflict Name = "ExposureConflict"
-	// GenerationFailed means that an intent's objects could not be generated.
+	// GenerationFailed means that an internal error of the hub prevents an intent's objects from being generated.
 	GenerationFailed Name = "GenerationFailed"
 	// GeneratorFailed means that an external generator has failed, so a cluster keeps the generator's previous objects.
 	GeneratorFailed Name = "GeneratorFailed"
@@ -330,7 +344,7 @@ const (
 	PolicyRenamed Name = "PolicyRenamed"
 	// RoutingConflict means that a service's routes are omitted on a cluster, because of a conflict.
 	RoutingConflict Name = "RoutingConflict"
-	// ServiceNameConflict means that a service's instances are unreachable, because another intent uses the service's name.
+	// ServiceNameConflict means that a cluster's clients can't reach a service, because another intent uses the service's name.
 	ServiceNameConflict Name = "ServiceNameConflict"
 	// SidecarScopeConflict means that a group's sidecarScope is omitted on a cluster, because of a conflict.
 	SidecarScopeConflict Name = "SidecarScopeConflict"
@@ -515,47 +529,44 @@ const (
 
 // Names lists all names, in the order of their declarations.
 var Names = []Name{
-	AppMisspelled, AppNotPlaced, AppUnused, ClusterNotFound, NamespaceDefaulted, NoClusterSelected, OnlyPlannedClusters, ClientOutOfScope,
+	AppMisspelled, AppNotPlaced, AppUnused, ClusterNotFound, NamespaceDefaulted, NoClusterSelected, OnlyPlannedClusters,
+	ClientOutOfScope,
 
-	AllAddressesAllowed, AllowConditionOptional, AllowConditionShadowed, AllowRuleWidened, AuditIncomplete,
-	AuditUnsupported, ClaimNotNested, ClientIdentifiedByNamespace, ClientInherited, DenyBypassByPath, DenyBypassByValue,
-	DenyBypassWithoutToken, DenyRuleNarrowed, EgressOpenToNamespace, EncodedSlashBypass, ExposedPortShared, GatewayNamespaceShared,
-	GlobalNamePublic, IdentityNotEnforced, NamespaceNotClosed, OpenServiceClosed, OutsideCallersUnrestricted, PodLabelsOverlap,
-	PodPortShared, PoliciesOmitted, RuleIgnored, RuleNeedsSidecar, RulePortIgnored, ServiceAccountShared, ServicesUndeclared,
+	AllAddressesAllowed, AllowConditionOptional, AllowConditionShadowed, AllowRuleWidened, AuditIncomplete, AuditUnsupported,
+	ClaimNotNested, ClientIdentifiedByNamespace, ClientInherited, DenyBypassByPath, DenyBypassByValue, DenyBypassWithoutToken,
+	DenyRuleNarrowed, EgressOpenToNamespace, EncodedSlashBypass, ExposedPortShared, GatewayNamespaceShared, GlobalNamePublic,
+	IdentityNotEnforced, NamespaceNotClosed, OpenServiceClosed, OutsideCallersUnrestricted, PodLabelsOverlap, PodPortShared,
+	PoliciesOmitted, RuleIgnored, RuleNeedsSidecar, RulePortIgnored, ServiceAccountShared, ServicesUndeclared,
 
-	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientDenied, ClientLabelsUnknown,
-	DenyRuleWidened, EgressCallerUnknown,
-	GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired, NoAllowRules,
-	NoClients, NoOutsideClients,
-	OpenPortIgnored, OtherPortsUnreachable,
-	SecretAccessRequired, OutsideCallersRefused,
-	PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused,
-	SimpleTLSOnHTTPPort, TargetPortUnknown, TLSModeOverridden, TokenNeedsHTTP,
+	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientDenied, ClientLabelsUnknown, DenyRuleWidened,
+	EgressCallerUnknown, GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired,
+	NoAllowRules, NoClients, NoOutsideClients, OpenPortIgnored, OtherPortsUnreachable, SecretAccessRequired, OutsideCallersRefused,
+	PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused, SimpleTLSOnHTTPPort,
+	SharedPortRequiresTLS, TargetPortUnknown, TLSModeOverridden, TokenNeedsHTTP,
 
 	EastWestGatewayMissing, GatewayAddressMissing, GatewayAddressUnusable, InstanceNotAddressable, IPFamilyMismatch,
-	KubernetesNameStaysLocal, ManualForwardingRequired, PassthroughAtGateway, RemoteCallsNeedSidecar,
-	TrustDomainListLong,
+	KubernetesNameStaysLocal, KubernetesNameUnweighted, ManualForwardingRequired, PassthroughAtGateway, PerClusterNameInvalid,
+	RemoteCallsNeedSidecar, RemoteNameConflict, ServiceUnreachable, TrustDomainListLong,
 
-	DNSAddressOmitted, DNSNameNotPublished, EgressGatewayMissing, ExposeTLSIgnored, IngressGatewayMissing,
-	PortNotExposed, SharedHostIncomplete,
+	DNSAddressOmitted, DNSNameNotPublished, EgressGatewayMissing, ExposeTLSIgnored, IngressGatewayMissing, PortNotExposed,
+	SharedHostIncomplete,
 
 	IdleTimeoutCapped, LoadBalancingIgnored, LocalityWeightsIgnored, MirrorIgnored, RouteClientIgnored, RouteShadowsOther,
 	RouteUnreachable, SettingNeedsMesh, SidecarScopeHidesHost, SidecarScopeIgnored, SplitClusterIgnored, VersionWithoutPods,
 
-	AmbientCallsRedirected, AmbientCIDRsIgnored, AmbientClusterUnsupported, AmbientEgressUnsupported,
-	AmbientFailoverUnsupported, AmbientPortsUnreachable, AmbientRemoteCallsUnsupported, AmbientResourceUnsupported,
-	AmbientSelectorBypassed, InstallerMissing, WaypointAlphaRoutes, WaypointConditionUnsupported, WaypointHidesCaller,
-	WaypointMissing, WaypointNameBypass, WaypointPodsShared, WaypointPortUnreachable, WaypointRequired, WaypointRewriteIgnored,
-	WaypointTokenBypass, ZtunnelBlocked, ZtunnelMissing, ZtunnelUndeclared,
+	AmbientCallsRedirected, AmbientCIDRsIgnored, AmbientClusterUnsupported, AmbientEgressUnsupported, AmbientFailoverUnsupported,
+	AmbientPortsUnreachable, AmbientRemoteCallsUnsupported, AmbientResourceUnsupported, AmbientSelectorBypassed, InstallerMissing,
+	WaypointAlphaRoutes, WaypointConditionUnsupported, WaypointHidesCaller, WaypointMissing, WaypointNameBypass,
+	WaypointPodsShared, WaypointPortUnreachable, WaypointRequired, WaypointRewriteIgnored, WaypointTokenBypass, ZtunnelBlocked,
+	ZtunnelMissing, ZtunnelUndeclared,
 
-	AddressConflict, ExposureConflict, GenerationFailed, GeneratorFailed, IntentConflict, IstioAnalysisError,
-	IstioAnalysisWarning, IstioReleaseUnsupported, IstioValidationWarning, JWTConflict, KubernetesNameTaken,
-	ObjectNameConflict, ObjectTooLarge, PolicyNearLimit, PolicyRenamed, RoutingConflict, ServiceNameConflict, SidecarScopeConflict,
-	XDSUnsupported,
+	AddressConflict, ExposureConflict, GenerationFailed, GeneratorFailed, IntentConflict, IstioAnalysisError, IstioAnalysisWarning,
+	IstioReleaseUnsupported, IstioValidationWarning, JWTConflict, KubernetesNameTaken, ObjectNameConflict, ObjectTooLarge,
+	PolicyNearLimit, PolicyRenamed, RoutingConflict, ServiceNameConflict, SidecarScopeConflict, XDSUnsupported,
 
-	AlreadyApplied, BundleRequired, CallersUseAutoMTLS, ClientsRemoved, ClusterReportsError, ConnectionsClosed, DeletionNotDelivered,
-	DestructiveChange, GatewayRoutesDraining, GatewayRoutesLost, HostChanged, LeftoverBundleCopies, NotPruned, PrivateKeyUnencrypted,
-	ProtocolChanged, PruningRequired, ServiceRemoved, SetMustFollow, UpdatesPaused,
+	AlreadyApplied, BundleRequired, CallersUseAutoMTLS, ClientsRemoved, ClusterReportsError, ConnectionsClosed,
+	DeletionNotDelivered, DestructiveChange, GatewayRoutesDraining, GatewayRoutesLost, HostChanged, LeftoverBundleCopies,
+	NotPruned, PrivateKeyUnencrypted, ProtocolChanged, PruningRequired, ServiceRemoved, SetMustFollow, UpdatesPaused,
 
 	CanaryReplaced, FailedCallsUnreported, FailoverAcrossWaves, FailureAccepted, NoSafeOrder, RevocationHeld, RevocationImmediate,
 	RevocationInWaves, RevocationReverted, RolloutAwaited, RolloutBypassed, RolloutInProgress, RolloutNotNeeded, RolloutReverted,
@@ -564,9 +575,8 @@ var Names = []Name{
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
 	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubListedTwice, HubNotReachable, InstallerChangeIgnored,
-	AgentTooOld, CertificateExpiring,
-	RotationInProgress, MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept, RoleBindingReactivated,
-	TrustDomainChanged, TrustDomainReused, TrustDomainShared,
+	AgentTooOld, CertificateExpiring, RotationInProgress, MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept,
+	RoleBindingReactivated, TrustDomainChanged, TrustDomainReused, TrustDomainShared,
 
 	FormerTrustDomainsNotExported, HostSuffixNotExported, PrivateKeyNotExported, RestoreKeepsClusters, RestoreLosesWrites,
 	StoreReplaced,

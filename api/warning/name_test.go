@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,7 +15,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestNames checks that [Names] and the reference page list exactly the declared constants.
+// TestNames checks that [Names] and the reference page list exactly the declared constants, and that the page
+// lists the tolerated problems.
 func TestNames(t *testing.T) {
 	file, err := parser.ParseFile(token.NewFileSet(), "name.go", nil, parser.ParseComments)
 	if err != nil {
@@ -45,6 +47,9 @@ func TestNames(t *testing.T) {
 	}
 
 	const page = "../../docs/reference/warnings.md"
-	introduction, _, _ := strings.Cut(testfile.Read(t, page), "\n## ")
-	golden.Check(t, page, introduction+tables.String())
+	introduction, _, _ := strings.Cut(testfile.Read(t, page), "\n- `")
+	for _, name := range slices.Sorted(slices.Values(Tolerated)) {
+		introduction += fmt.Sprintf("\n- `%s`", name)
+	}
+	golden.Check(t, page, introduction+"\n"+tables.String())
 }

@@ -2,7 +2,8 @@
 // name and object, and never by its text.
 //
 // To add a name, declare a constant, add it to [Names], and run this package's tests with -update, which rewrites
-// docs/reference/warnings.md. Variants of one cause share a name. A variant that is more dangerous needs its own name,
+// docs/reference/warnings.md. If the planner reports the name, and it should not fail an intent, also add it to [Tolerated].
+// Variants of one cause share a name. A variant that is more dangerous needs its own name,
 // because a user who accepts a name for an object accepts all of its variants.
 package warning
 

@@ -3,7 +3,6 @@ package delivery
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -46,7 +45,7 @@ func (o *Observer) Cluster(
 	}
 	v := o.observe(ctx, st, cluster)
 	e := v.evidence(summary)
-	out := e.status(len(problems))
+	out := e.status()
 	out.Health = v.healthOf(cluster, &e.xds).Condition("")
 	out.HubStatus = v.hubStatus()
 	if e.xds.Connectivity != response.Connected && e.expectsXDS() && !st.HasAgent(cluster) { // any of them may be its istiod
@@ -79,15 +78,16 @@ func (o *Observer) Cluster(
 		out.Pending = e.pendingChanges(o.newHistory(st), snap, canRead)
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
-	out.Problems = readableProblems(problems, canReadOne)
-	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), e.streamWarnings(), snap.Warnings(st),
+	failing, tolerated := splitByLevel(problems)
+	out.Problems = readableProblems(failing, canReadOne)
+	general := withoutProblems(snap.Warnings(st), problems)
+	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), e.streamWarnings(), tolerated, general,
 		o.describeRoutesAwaiting(ctx, st, cluster)), canReadOne)
 	return out
 }
 
-// status returns the cluster's status without the lists of problems and warnings. problems is the number of
-// generation problems.
-func (e *evidence) status(problems int) response.ClusterStatus {
+// status returns the cluster's status without the lists of problems and warnings.
+func (e *evidence) status() response.ClusterStatus {
 	out := response.ClusterStatus{
 		Cluster:   e.summary.Cluster.ClusterName(),
 		Revision:  e.summary.Revision,
@@ -110,7 +110,7 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 		out.Types = []response.TypeStatus{}
 		return out
 	}
-	out.Sync = e.clusterSync(problems)
+	out.Sync = e.clusterSync()
 	if e.isPlanned() {
 		out.Sync.Message = strings.TrimSuffix("the cluster is planned and receives no calls from other clusters; "+out.Sync.Message, "; ")
 		if !e.isOnline() {
@@ -149,27 +149,6 @@ func objectOf(snap *snapshot.Snapshot, f intent.FailedObject) (found *resource.R
 		}
 	}
 	return found
-}
-
-// readableProblems returns the problems whose intents canRead allows. Their messages do not name any intent
-// that canRead denies.
-func readableProblems(all []plan.Problem, canRead func(intent.Path) bool) []response.IntentProblem {
-	out := []response.IntentProblem{}
-	for _, p := range all {
-		if canRead(p.Intent) {
-			out = append(out, response.IntentProblem{Name: p.Name, Intent: p.Intent, Message: p.For(canRead).Message})
-		}
-	}
-	return out
-}
-
-// ReadableWarnings converts problems to warnings. It omits the intents that canRead denies, and their names.
-func ReadableWarnings(all []plan.Problem, canRead func(intent.Path) bool) []warning.Warning {
-	out := []warning.Warning{}
-	for _, p := range readableProblems(all, canRead) {
-		out = append(out, warning.About(p.Name, p.Intent, p.Message))
-	}
-	return out
 }
 
 // dataPlaneWarnings returns warnings about mismatches between the data plane mode that the intents declare and
@@ -216,18 +195,16 @@ func (e *evidence) streamWarnings() []plan.Problem {
 	return nil
 }
 
-// clusterSync returns the cluster's sync condition. problems is the number of generation problems. The message
+// clusterSync returns the cluster's sync condition, which says only whether its objects have arrived. The message
 // lists every reason, so that the most severe reason does not hide the others.
-func (e *evidence) clusterSync(problems int) response.Condition {
+func (e *evidence) clusterSync() response.Condition {
 	var found obstacles
 	if e.isOnline() {
 		found = e.sync(e.requireAll())
 	}
 	found.add("", cmp.Or(e.explainRefusal(), e.explainRefusedConnection()))
-	if problems == 1 {
-		found.add(response.ReasonIncomplete, "the cluster has 1 generation problem")
-	} else if problems > 1 {
-		found.add(response.ReasonIncomplete, fmt.Sprintf("the cluster has %d generation problems", problems))
+	if e.summary.Problems.Count(isInternalError) > 0 {
+		found.add(response.ReasonIncomplete, "an internal error of the hub prevents some objects from being generated")
 	}
 
 	worst := ""
@@ -275,13 +252,15 @@ func (e *evidence) typeState(t response.TypeStatus) response.State {
 	return e.sync(s).worst().State
 }
 
-// withNeverSeen changes the reason of a condition that is waiting for the cluster to NeverSeen, if neither an xDS client
-// nor an installer of the cluster has ever contacted the hub. The cluster, its intents and its rollouts then all show
-// the same state.
-func (e *evidence) withNeverSeen(c response.Condition) response.Condition {
+// withConnectivity changes the reason of a condition that is waiting for an offline cluster to the cluster's own reason.
+// The cluster, its intents and its rollouts then all show the same state.
+func (e *evidence) withConnectivity(c response.Condition) response.Condition {
 	isWaiting := c.State == response.StatePending || c.State == response.StateOffline
-	if isWaiting && e.xds.Connectivity == response.NeverSeen && e.installer == nil {
+	switch {
+	case isWaiting && e.xds.Connectivity == response.NeverSeen && e.installer == nil:
 		return response.Sync(response.ReasonNeverSeen, c.Message)
+	case c.Reason == response.ReasonBehind && e.xds.Connectivity == response.Disconnected:
+		return response.Sync(response.ReasonDisconnected, c.Message)
 	}
 	return c
 }

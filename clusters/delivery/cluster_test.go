@@ -115,14 +115,20 @@ func TestClusterStates(t *testing.T) {
 			r.put(c0, spec)
 			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
 		}, 0, "Pending ", "InSync"},
-		"a generation problem": {func(r *rig) {
+		"a failing problem": {func(r *rig) {
 			withoutGateway(r)
 			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
-		}, 0, "Incomplete the cluster has 1 generation problem", "Incomplete"},
-		"a generation problem and no istiod": {func(r *rig) {
+		}, 0, "InSync ", "Incomplete"},
+		"an internal error": {func(r *rig) {
+			unknown := fleettest.IstioResourceSpec("x", 0)
+			unknown.Resource.Kind = "StoredByAnotherRelease"
+			r.put(fleettest.IstioResourcePath(0, 0), unknown)
+			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
+		}, 0, "Incomplete an internal error of the hub", "InSync"},
+		"a failing problem and no istiod": {func(r *rig) {
 			withoutGateway(r)
 			reporting(intent.AgentReport{AckError: noIstiod})(r)
-		}, 0, "Unverified " + noIstiod + "; the cluster has 1 generation problem", "Incomplete"},
+		}, 0, "Unverified " + noIstiod, "Incomplete"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

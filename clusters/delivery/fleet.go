@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// VisitFleet calls visit with the status of each cluster in st and its number of generation problems. The
+// VisitFleet calls visit with the status of each cluster in st and its number of failing problems. The
 // status omits connections, problems and warnings. VisitFleet does not wait for the snapshot cache, so clusters
 // whose snapshots are not built yet are Pending.
 func (o *Observer) VisitFleet(
@@ -42,15 +42,15 @@ func (v *observation) visitFleet(ctx context.Context, visit func(*intent.Object,
 // A briefStatus is a cluster's status without connections, problems and warnings.
 type briefStatus struct {
 	response.ClusterStatus
-	problems int // the number of generation problems
+	problems int // the number of problems that fail an intent
 	report   *health.Report
 }
 
 // briefStatus returns a cluster's status. failures holds the number of external generator failures per cluster.
 func (v *observation) briefStatus(cluster intent.Path, isBuilt bool, failures map[intent.Path]int) (status briefStatus) {
 	if summary := v.Snapshots.Summary(cluster); summary != nil && isBuilt {
-		status.problems = summary.Problems + failures[cluster]
-		status.ClusterStatus = v.evidence(summary).status(status.problems)
+		status.problems = summary.Problems.Count(warning.Name.FailsIntent) + failures[cluster]
+		status.ClusterStatus = v.evidence(summary).status()
 	} else {
 		status.ClusterStatus = response.ClusterStatus{
 			Cluster:   cluster.ClusterName(),
@@ -83,14 +83,14 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 	services := v.evaluator.NewServiceTally()
 	v.visitFleet(ctx, func(cluster *intent.Object, c *briefStatus) {
 		services.Add(c.report)
-		addToTotals(&out.Clusters, &c.ClusterStatus, c.problems)
+		addToTotals(&out.Clusters, c)
 		if c.Agent != nil && c.Agent.IsTooOld() && !cluster.IsShutOut() {
 			tooOld = append(tooOld, cluster.Path)
 		}
-		if !needsAttention(&c.ClusterStatus) {
+		if !c.needsAttention() {
 			return
 		}
-		key := condition{sync: c.Sync, health: c.Health, isBehind: c.Lag.Types > 0}
+		key := condition{sync: c.Sync, health: c.Health, problems: c.problems, isBehind: c.Lag.Types > 0}
 		if summary := o.Snapshots.Summary(cluster.Path); summary != nil {
 			key.objects = summary.Len()
 		}
@@ -114,6 +114,7 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 // A condition is the key by which the fleet status groups clusters.
 type condition struct {
 	sync, health response.Condition
+	problems     int
 	isBehind     bool
 	objects      int // distinguishes shops from data centers, even if each shop's objects contain the shop's name
 }
@@ -121,18 +122,21 @@ type condition struct {
 // rank orders conditions, the worst first. Failing calls are as urgent as a rejected configuration.
 func (c condition) rank() int {
 	rank := urgencyOf(c.sync.Reason)
-	if c.health.State == response.StateDegraded {
+	switch {
+	case c.health.State == response.StateDegraded:
 		return min(rank, urgencyOf(response.ReasonRejected))
+	case c.problems > 0:
+		return min(rank, urgencyOf(response.ReasonIncomplete))
 	}
 	return rank
 }
 
-func needsAttention(c *response.ClusterStatus) bool {
+func (c *briefStatus) needsAttention() bool {
 	switch c.Sync.Reason {
 	case response.ReasonPlanned, response.ReasonRetired:
 		return false
 	case "", response.ReasonWaitingForIstiod:
-		return c.Health.State == response.StateDegraded
+		return c.Health.State == response.StateDegraded || c.problems > 0
 	}
 	return true
 }
@@ -169,16 +173,17 @@ func listWorst(st *state.State, all []*equalClusters, limit int, groups *[]respo
 			}
 		}
 		out = append(out, response.ListedCluster{
-			Cluster: st.NameClusters(groups, e.clusters)[0],
-			Sync:    e.sync,
-			Health:  e.health,
-			Lag:     largest,
+			Cluster:  st.NameClusters(groups, e.clusters)[0],
+			Sync:     e.sync,
+			Health:   e.health,
+			Problems: e.problems,
+			Lag:      largest,
 		})
 	}
 	return out
 }
 
-func addToTotals(t *response.FleetTotals, c *response.ClusterStatus, problems int) {
+func addToTotals(t *response.FleetTotals, c *briefStatus) {
 	t.Total++
 	switch c.Connectivity {
 	case response.Connected:
@@ -190,7 +195,7 @@ func addToTotals(t *response.FleetTotals, c *response.ClusterStatus, problems in
 	}
 	t.Sync[c.Sync.State]++
 	t.Health[c.Health.State]++
-	if needsAttention(c) {
+	if c.needsAttention() {
 		t.NeedsAttention++
 	}
 	if c.Sync.Reason == response.ReasonWaitingForIstiod {
@@ -199,7 +204,7 @@ func addToTotals(t *response.FleetTotals, c *response.ClusterStatus, problems in
 	if c.Sync.Reason == response.ReasonBuilding {
 		t.Unknown++
 	}
-	if problems > 0 {
+	if c.problems > 0 {
 		t.WithProblems++
 	}
 	if c.Lag.Types > 0 {

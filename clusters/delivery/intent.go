@@ -3,13 +3,14 @@ package delivery
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // IntentOptions modifies the result of [Observer.Intent].
@@ -17,18 +18,20 @@ type IntentOptions struct {
 	DeletedAt    intent.Revision        // the revision that deleted the intent, or 0
 	MarksOffline bool                   // offline clusters are marked as such, and grouped separately
 	CanRead      func(intent.Path) bool // selects the intents whose problems are considered
+	Warnings     []plan.Problem         // about the intent, regardless of any cluster
 }
 
 // Intent returns the delivery status of the intent p for each cluster, or group of equivalent clusters, that the intent
-// affects or on which it is still in effect. The result has no warnings and no message.
+// affects or on which it is still in effect. The result has no message.
 func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, options IntentOptions) *response.IntentStatus {
-	out := &response.IntentStatus{Path: p, Revision: st.Revision(), Clusters: []response.IntentDelivery{}, Warnings: []warning.Warning{}}
+	out := &response.IntentStatus{Path: p, Revision: st.Revision(), Clusters: []response.IntentDelivery{}}
 	building, cancel := context.WithTimeout(ctx, o.BuildTimeout)
 	defer cancel()
 	o.WaitForBuild(building, st.Revision())
 	q := o.newStatesWithoutObservation(st, options.CanRead).newIntentQuery(ctx, o, p, options.DeletedAt)
 	listed := q.withFormerClusters()
 	if len(listed) == 0 {
+		out.Warnings = ReadableWarnings(options.Warnings, options.CanRead)
 		return out
 	}
 	o.waitForCache(building, func() bool {
@@ -50,6 +53,9 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, o
 		}
 	}
 	slices.SortFunc(out.Clusters, func(a, b response.IntentDelivery) int { return natural.Compare(a.Cluster, b.Cluster) })
+
+	general := withoutProblems(options.Warnings, slices.Collect(maps.Keys(q.problems)))
+	out.Warnings = append(ReadableWarnings(general, options.CanRead), q.problems.warnings(st, options.CanRead)...)
 	return out
 }
 

@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -42,19 +43,23 @@ func TestUntouchedService(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)
 			test.prepare(r)
+			behind := "Pending"
+			if strings.Contains(name, "offline") {
+				behind = "Disconnected"
+			}
 			other := r.putOtherService()
-			expect(t, "the new service", "Pending", r.states(other)["edge/c0"])
+			expect(t, "the new service", behind, r.states(other)["edge/c0"])
 			expect(t, "the untouched service", test.want, r.states(servicePath)["edge/c0"])
 			r.allow("PUT")
-			expect(t, "after its own change", "Pending", r.states(servicePath)["edge/c0"])
+			expect(t, "after its own change", behind, r.states(servicePath)["edge/c0"])
 			r.allow("GET")
-			expect(t, "after undoing a change that the cluster may have", "Pending", r.states(servicePath)["edge/c0"])
+			expect(t, "after undoing a change that the cluster may have", behind, r.states(servicePath)["edge/c0"])
 		})
 	}
 }
 
 // TestIntentOnNeverSeenCluster checks that an undelivered intent is NeverSeen only until the cluster's first
-// contact with the hub, and Pending afterward.
+// contact with the hub, and has the cluster's own state afterward.
 func TestIntentOnNeverSeenCluster(t *testing.T) {
 	for name, test := range map[string]struct {
 		prepare func(*rig)
@@ -63,8 +68,8 @@ func TestIntentOnNeverSeenCluster(t *testing.T) {
 		"never connected":                      {func(*rig) {}, "NeverSeen"},
 		"only another cluster connected":       {func(r *rig) { r.visit(fleettest.ClusterPath(1)) }, "NeverSeen"},
 		"connected":                            {func(r *rig) { r.connect(c0, "sotw") }, "Pending"},
-		"connected once":                       {func(r *rig) { r.visit(c0) }, "Pending"},
-		"connected once, acknowledged nothing": {func(r *rig) { r.connect(c0, "sotw").Close() }, "Pending"},
+		"connected once":                       {func(r *rig) { r.visit(c0) }, "Disconnected"},
+		"connected once, acknowledged nothing": {func(r *rig) { r.connect(c0, "sotw").Close() }, "Disconnected"},
 		"only an installer reported":           {func(r *rig) { r.install() }, "Pending"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -33,11 +34,12 @@ type intentQuery struct {
 	affected     []intent.Path                           // the clusters that should have the intent's objects
 	unanswered   map[intent.Path]response.IntentDelivery // the clusters for which an external generator has no current response
 	rollouts     []*intent.Object                        // the active rollouts that hold versions of the intent
+	problems     problemClusters                         // those found so far, unless omitsObjects is set
 	omitsObjects bool                                    // the caller needs only the states
 }
 
 func (s *States) newIntentQuery(ctx context.Context, o *Observer, p intent.Path, deletedAt intent.Revision) *intentQuery {
-	q := &intentQuery{States: s, state: s.history.current, path: p, deletedAt: deletedAt}
+	q := &intentQuery{States: s, state: s.history.current, path: p, deletedAt: deletedAt, problems: problemClusters{}}
 	q.rollouts = q.state.RolloutsHolding(p)
 	if s.unit == nil || s.unit.path != p.Document() {
 		s.unit = s.history.of(p.Document())
@@ -61,7 +63,7 @@ func (q *intentQuery) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, 
 				parts = plan.SplitByIntent(q.history.stateAt(revision), q.path, parts)
 			}
 			for _, part := range parts {
-				d := q.delivery(r, part[0])
+				d := q.delivery(r, part)
 				isListed := r.isAffected || d.Sync.State != response.StateInSync || len(d.StillInEffect) > 0
 				if isListed && !yield(part, d) {
 					return
@@ -71,8 +73,9 @@ func (q *intentQuery) deliveries(listed []intent.Path) iter.Seq2[[]intent.Path, 
 	}
 }
 
-// delivery returns the intent's delivery status on cluster, which is a member of r.
-func (q *intentQuery) delivery(r *recipients, cluster intent.Path) response.IntentDelivery {
+// delivery returns the intent's delivery status on clusters, which are equivalent members of r.
+func (q *intentQuery) delivery(r *recipients, clusters []intent.Path) response.IntentDelivery {
+	cluster := clusters[0]
 	if q.omitsObjects {
 		if sync, isKnown := q.syncWithoutObjects(r, cluster); isKnown {
 			return response.IntentDelivery{
@@ -85,7 +88,12 @@ func (q *intentQuery) delivery(r *recipients, cluster intent.Path) response.Inte
 	}
 	q.Deliveries++
 
-	objects, problems := q.currentObjects(r, cluster)
+	objects, found := q.currentObjects(r, cluster)
+	if !q.omitsObjects {
+		q.problems.add(found, clusters)
+	}
+	failing, _ := splitByLevel(found)
+	problems := readableProblems(failing, q.canRead)
 	refs := []response.ObjectRef{}
 	for _, o := range objects {
 		refs = append(refs, refOf(o))
@@ -99,7 +107,7 @@ func (q *intentQuery) delivery(r *recipients, cluster intent.Path) response.Inte
 		problems = append(problems, unanswered.Problems...)
 	}
 	if r.evidence != nil {
-		sync = r.withNeverSeen(sync)
+		sync = r.withConnectivity(sync)
 	}
 
 	return response.IntentDelivery{
@@ -114,7 +122,7 @@ func (q *intentQuery) delivery(r *recipients, cluster intent.Path) response.Inte
 // syncWithoutObjects returns the intent's sync condition on cluster, if it is known without building the objects.
 func (q *intentQuery) syncWithoutObjects(r *recipients, cluster intent.Path) (sync response.Condition, isKnown bool) {
 	isWithheld := r.unanswered != "" || r.heldBy != ""
-	if r.isInSync && r.summary.Problems == 0 && !isWithheld {
+	if r.isInSync && r.summary.Problems.Count(warning.Name.FailsIntent) == 0 && !isWithheld {
 		return response.Condition{State: response.StateInSync}, true
 	}
 	if q.awaitsFirstContact(r, cluster) {
@@ -124,19 +132,19 @@ func (q *intentQuery) syncWithoutObjects(r *recipients, cluster intent.Path) (sy
 }
 
 // currentObjects returns the objects that the intent generates for cluster, and the problems in generating them.
-func (q *intentQuery) currentObjects(r *recipients, cluster intent.Path) (objectList, []response.IntentProblem) {
+func (q *intentQuery) currentObjects(r *recipients, cluster intent.Path) (objectList, []plan.Problem) {
 	if !r.isAffected {
-		return nil, []response.IntentProblem{}
+		return nil, nil
 	}
 
 	snap := q.observation.Snapshots.Snapshot(cluster)
 	if snap == nil || r.evidence == nil || snap.Summary().View() != r.summary.View() {
 		snap = q.unit.snapshotAt(q.state.Revision(), cluster)
 	}
-	return snap.ObjectsOf(q.path), readableProblems(snap.Problems(q.path), q.canRead)
+	return snap.ObjectsOf(q.path), snap.Problems(q.path)
 }
 
-// checkCurrentObjects returns the sync condition for the results of [intentQuery.currentObjects].
+// checkCurrentObjects returns the sync condition for the intent's current objects and its failing problems.
 func (q *intentQuery) checkCurrentObjects(
 	r *recipients,
 	cluster intent.Path,
@@ -145,7 +153,7 @@ func (q *intentQuery) checkCurrentObjects(
 ) response.Condition {
 	switch {
 	case len(problems) > 0:
-		return response.Sync(response.ReasonIncomplete, "some of the intent's objects could not be generated: see problems")
+		return response.Sync(response.ReasonIncomplete, problems[0].Message)
 	case r.evidence == nil:
 		return response.Sync(response.ReasonBuilding, notBuiltMessage)
 	case len(objects) == 0:
@@ -166,7 +174,7 @@ func (q *intentQuery) awaitsFirstContact(r *recipients, cluster intent.Path) boo
 	if !r.isAffected || len(q.rollouts) > 0 {
 		return false
 	}
-	if e.summary.Problems > 0 || e.summary.NeedsInstaller() {
+	if len(e.summary.Problems) > 0 || e.summary.NeedsInstaller() {
 		return false
 	}
 

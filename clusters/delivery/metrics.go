@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
 )
 
 // Store is the replicated store.
@@ -91,7 +92,7 @@ func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
 	all := []*prometheus.Desc{
 		fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind,
 		fleetInstallers, fleetUnused, fleetPaused, fleetAgents, fleetLag,
-		namedErrors, namedShares, namedOutages, namedOmitted,
+		namedErrors, namedShares, namedOutages, namedProblems, namedOmitted,
 	}
 	for _, d := range all {
 		descs <- d
@@ -126,9 +127,10 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	versions := map[string]int{}
 	// Queries to the other nodes have their own timeout.
 	v := c.observer.observe(context.Background(), st)
-	named := namedSeries{services: v.evaluator.NewServiceTally(), errors: map[string][]clusterError{}}
+	named := namedSeries{services: v.evaluator.NewServiceTally(), errors: map[string][]clusterError{}, problems: snapshot.ProblemCounts{}}
 	v.visitFleet(context.Background(), func(o *intent.Object, status *briefStatus) {
 		named.add(o.Path, status.report)
+		named.addProblems(v.Snapshots.Summary(o.Path))
 		reasons[status.Sync.Reason]++
 		healths[status.Health.State]++
 		if status.Installer != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/health"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -31,6 +32,9 @@ var (
 		[]string{"project", "service", "side", "class"}, nil)
 	namedOutages = prometheus.NewDesc(namedPrefix+"service_outage", "1 if a failing service is worth a page, and 0 if it only warns.",
 		[]string{"project", "service"}, nil)
+	namedProblems = prometheus.NewDesc(namedPrefix+"problems",
+		"Problems that fail a project's intents, or that report stale keys of an issuer, summed over all clusters.",
+		[]string{"project", "problem"}, nil)
 	namedOmitted = prometheus.NewDesc(namedPrefix+"omitted",
 		"Errors and failing services that exceed the limits, and have no series. Only a viewer of all projects receives this metric.",
 		[]string{"kind"}, nil)
@@ -49,6 +53,7 @@ type namedSeries struct {
 	services      *health.ServiceTally
 	errors        map[string][]clusterError // by project
 	omittedErrors int
+	problems      snapshot.ProblemCounts
 }
 
 type clusterError struct {
@@ -70,7 +75,23 @@ func (s *namedSeries) add(cluster intent.Path, r *health.Report) {
 	}
 }
 
+// addProblems counts the problems in a cluster's summary, which is nil if it is not built yet.
+func (s *namedSeries) addProblems(summary *snapshot.Summary) {
+	if summary == nil {
+		return
+	}
+	for kind, n := range summary.Problems {
+		if kind.Name.NeedsAttention() {
+			s.problems[kind] += n
+		}
+	}
+}
+
 func (s *namedSeries) export(gauge func(d *prometheus.Desc, value float64, labels ...string)) {
+	for kind, n := range s.problems {
+		gauge(namedProblems, float64(n), kind.Project.Name(), string(kind.Name))
+	}
+
 	for _, all := range s.errors {
 		all = resource.TakeTurns(all, func(e clusterError) intent.Path { return e.cluster })
 		s.omittedErrors += max(len(all)-maxErrorsPerProject, 0)

@@ -140,12 +140,12 @@ func (e *evidence) rolloutSync(a *attribution) response.Condition {
 	if e.installer != nil {
 		s.inBundle = resource.Types[:]
 	} else if !isRollback && (!isXDSEnough || !hasAnswered) {
-		return e.withNeverSeen(response.Sync(response.ReasonDisconnected, "the cluster's istiod or installer has not reported"))
+		return e.withConnectivity(response.Sync(response.ReasonDisconnected, "the cluster's istiod or installer has not reported"))
 	}
 
 	c := e.sync(s).worst()
 	if isSettled := c.State == response.StateInSync || c.State == response.StateFailed; !isSettled && !isConnected {
 		c = response.Sync(response.ReasonDisconnected, c.Message)
 	}
-	return e.withNeverSeen(c)
+	return e.withConnectivity(c)
 }

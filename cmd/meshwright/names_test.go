@@ -51,7 +51,7 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"", "status project shop", 0},
 		{"", "status service shop/prod/none", 1},
 		{"", "wait service catalog --timeout 1ms", 1},
-		{"", "doctor shop-10", 1},
+		{"", "doctor shop-10", 79},
 		{"", "why frontend catalog --cluster shop-10", 81},
 		{"", "cluster analyze", 0},
 		{"", "bundle shop-2 -o table", 0},

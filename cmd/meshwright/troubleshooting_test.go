@@ -134,7 +134,7 @@ var symptoms = []symptom{
 	{section: "An installer fails", row: "are the cluster's name and the kube context right?", provokedBy: "test/kubernetes TestWrongClusterName"},
 	{section: "An installer fails", row: "the object is no longer in the bundle, but is kept", provokedBy: "test/kubernetes TestInstallOnce"},
 
-	{section: "A cluster is `Incomplete`", provoke: provokeGenerationProblem},
+	{section: "An intent is `Incomplete`", provoke: provokeGenerationProblem},
 	{section: "An external name is not published", provoke: provokeUnreachableNameServer},
 	{section: "An external generator fails", provoke: provokeUnreachableGenerator},
 	{section: "A node's clock is wrong", provokedBy: "raftstore TestLeaderWithWrongClock"},
@@ -447,6 +447,10 @@ func provokeGenerationProblem(t *testing.T) {
 	mustRun(t, withoutGateway, nil, "apply", "-f", "-", "--confirm", "--server", s.url)
 	s.waitForOutput([]string{"status", "edge/shop-2"}, "gateway", "service shop/prod/catalog")
 	s.waitForOutput([]string{"status", "-o", "json"}, `"withProblems": 2`)
+	s.waitForOutput([]string{"status"}, "shop-2", "`meshwright doctor CLUSTER` lists the problems")
+	if got := meshwright("", nil, "doctor", "shop-1", "--server", s.url); got.Code != 79 || !strings.Contains(got.Stdout, "no east-west gateway") {
+		t.Errorf("doctor exits with %d, and prints:\n%s", got.Code, got.Stdout)
+	}
 }
 
 func provokeUnreachableNameServer(t *testing.T) {

@@ -104,7 +104,7 @@ tests:
           - { labels: '{alertname="MeshwrightDiskSlow"}', value: 1 }
           - { labels: '{alertname="MeshwrightGeneratorFails"}', value: 1 }
           - { labels: '{alertname="MeshwrightInstallerFails"}', value: 1 }
-          - { labels: '{alertname="MeshwrightIntentNotGenerated"}', value: 1 }
+          - { labels: '{alertname="MeshwrightIntentProblem"}', value: 1 }
           - { labels: '{alertname="MeshwrightManyClustersDisconnected"}', value: 1 }
           - { labels: '{alertname="MeshwrightMemberMissing"}', value: 1 }
           - { labels: '{alertname="MeshwrightNoLeader"}', value: 1 }
@@ -148,6 +148,29 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="MeshwrightStoreReplaced", alertstate="firing", severity="critical"}', value: 1 }
       - { expr: 'ALERTS{alertname="MeshwrightStoreReplaced"}', eval_time: 16m, exp_samples: [] }
+
+  - name: intents have problems, and only one of two scrapes has the role that names them
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_snapshot_problems{job="with-role", instance="a"}', values: 3x20 }
+      - { series: 'meshwright_snapshot_problems{job="with-role", instance="b"}', values: 3x20 }
+      - { series: 'meshwright_health_problems{job="with-role", instance="a", project="shop", problem="JWKSStale"}', values: 3x20 }
+      - { series: 'meshwright_snapshot_problems{job="without-role", instance="a"}', values: 3x20 }
+    alert_rule_test:
+      - { alertname: MeshwrightIntentProblem, eval_time: 14m }
+      - alertname: MeshwrightIntentProblem
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: with-role, project: shop, problem: JWKSStale }
+            exp_annotations:
+              summary: Intents of project shop have the problem JWKSStale.
+              description: Run `meshwright status project shop` to see the intents, their clusters and the fix.
+              runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-intent-is-incomplete
+          - exp_labels: { severity: warning, job: without-role }
+            exp_annotations:
+              summary: Intents have problems.
+              description: Run `meshwright status project NAME` to see the intents, their clusters and the fix.
+              runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-intent-is-incomplete
 
   - name: members have diverged
     interval: 1m

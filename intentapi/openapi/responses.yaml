@@ -335,7 +335,7 @@ ApplySetState:
 
     - `Drifted`: documents were changed by other means.
 
-    - `Failed`: a cluster has rejected objects, or they could not be generated.
+    - `Failed`: a cluster has rejected objects, or a problem fails one of the intents.
 
     - `Progressing`: a connected cluster is not ready, or no cluster has the documents yet.
 
@@ -1104,11 +1104,12 @@ ClusterStatus:
       items:
         $ref: '#/components/schemas/IntentProblem'
       type: array
+      description: The problems that fail an intent on the cluster; they don't affect `sync`.
     warnings:
       items:
         $ref: '#/components/schemas/Warning'
       type: array
-      description: About the intents that affect the cluster.
+      description: About the intents that affect the cluster, including the problems that fail nothing.
     findings:
       items:
         $ref: '#/components/schemas/ClusterFinding'
@@ -1378,6 +1379,16 @@ Diagnosis:
     hidden:
       type: integer
       description: Number of findings about intents that the caller may not read.
+    problems:
+      items:
+        $ref: '#/components/schemas/IntentProblem'
+      type: array
+      description: The problems that fail an intent on the cluster, as in the cluster's status.
+    warnings:
+      items:
+        $ref: '#/components/schemas/Warning'
+      type: array
+      description: The problems that fail nothing.
     failedCalls:
       items:
         $ref: '#/components/schemas/FailedCall'
@@ -1393,6 +1404,8 @@ Diagnosis:
     - sync
     - health
     - findings
+    - problems
+    - warnings
   description: Diagnosis compares the facts that a cluster's agent has reported with the cluster record and the intents.
 DocumentChange:
   properties:
@@ -1971,7 +1984,7 @@ FleetCluster:
       type: object
     problems:
       type: integer
-      description: The number of generation problems, including external generators that fail.
+      description: The number of problems that fail an intent or an external generator.
   additionalProperties: false
   type: object
   required:
@@ -2096,12 +2109,13 @@ FleetTotals:
       description: The number of clusters that lag behind, regardless of their state.
     withProblems:
       type: integer
+      description: The number of clusters on which a problem fails an intent.
     unknown:
       type: integer
       description: The number of clusters whose configuration this node has not built yet, because the node has just started or the clusters are new. They are not counted in `behind` or `withProblems`.
     needsAttention:
       type: integer
-      description: The number of clusters that are Degraded or not InSync. Clusters that are planned, retired or only waiting for their first istiod are not counted.
+      description: The number of clusters that are Degraded, are not InSync, or have problems. Clusters that are planned, retired or only waiting for their first istiod are not counted.
     waitingForIstiod:
       type: integer
       description: The number of clusters whose agent has not had an istiod yet.
@@ -2417,6 +2431,7 @@ IntentDelivery:
       items:
         $ref: '#/components/schemas/IntentProblem'
       type: array
+      description: The problems that fail the intent on the cluster.
     findings:
       items:
         $ref: '#/components/schemas/ClusterFinding'
@@ -2454,7 +2469,7 @@ IntentProblem:
     - name
     - intent
     - message
-  description: IntentProblem explains why an intent could not be fully generated for a cluster.
+  description: 'IntentProblem explains why an intent fails on a cluster: a declared call can''t work there, the cluster admits more than the intent says, or a part of the intent is omitted.'
 IntentStatus:
   properties:
     path:
@@ -2481,7 +2496,7 @@ IntentStatus:
       items:
         $ref: '#/components/schemas/Warning'
       type: array
-      description: About intents that are valid but probably a mistake.
+      description: Probable mistakes, and the problems that fail nothing.
     silentMembers:
       items:
         type: string
@@ -2685,6 +2700,9 @@ ListedCluster:
       $ref: '#/components/schemas/SyncCondition'
     health:
       $ref: '#/components/schemas/HealthCondition'
+    problems:
+      type: integer
+      description: The number of problems that fail an intent on the cluster, or on each cluster of a group.
     lag:
       $ref: '#/components/schemas/Lag'
       description: For a group of clusters, the largest lag of any cluster in the group.
@@ -3977,7 +3995,7 @@ SyncCondition:
         - Offline
         - InSync
       description: |-
-        - `Failed`: part of the configuration is rejected, or could not be generated.
+        - `Failed`: part of the configuration is rejected or incomplete.
 
         - `Unverified`: there is no evidence that istiod or the API server has exactly the configuration.
 

@@ -93,7 +93,11 @@ func clusterGolden(t testing.TB, st *state.State, cluster *intent.Object) (manif
 		docs = append(docs, string(text))
 	}
 	for _, p := range found {
-		problems += fmt.Sprintf("%s: %s\n", p.Intent, p.Message)
+		level := "warns"
+		if p.Name.FailsIntent() {
+			level = "fails"
+		}
+		problems += fmt.Sprintf("%s %s with %s: %s\n", p.Intent, level, p.Name, p.Message)
 	}
 	return strings.Join(docs, "---\n"), problems
 }

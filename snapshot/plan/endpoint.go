@@ -61,7 +61,7 @@ func findEndpoints(p *service, out *report) {
 		if path := server.Path; path == p.cluster.Path {
 			p.Endpoints = slices.Insert(p.Endpoints, 0, p.localEndpoint())
 		} else if _, isLeftOut := slices.BinarySearch(leftOut, path); isLeftOut {
-			out.clusterProblem(warning.ServiceNameConflict, p.intent.Path, path,
+			out.clusterProblem(warning.RemoteNameConflict, p.intent.Path, path,
 				"the instances on cluster %s receive no calls, because another service has the same name there: resolve the conflict",
 				path.ShortClusterName())
 		} else if !p.spec.HasSidecar() {
@@ -69,7 +69,7 @@ func findEndpoints(p *service, out *report) {
 				"the instances on cluster %s are unreachable from this cluster: calls between clusters use mutual TLS, but mesh is no-proxy, so there is no sidecar to terminate it",
 				path.ShortClusterName())
 		} else if !p.state.DataPlane(group, p.spec.App, server).HasSidecars() {
-			out.clusterProblem(warning.AmbientRemoteCallsUnsupported, p.intent.Path, path,
+			out.clusterProblem(warning.RemoteCallsNeedSidecar, p.intent.Path, path,
 				"clients with sidecars can't reach the service's ambient instances on cluster %s, because those instances have no sidecar to terminate the clients' mutual TLS: set dataPlane to sidecar for app %s",
 				path.ShortClusterName(), p.spec.App)
 		} else if s, ok := remoteEndpoint(p, server, out); ok {
@@ -132,10 +132,13 @@ func remoteGateway(p *service, cluster *intent.Object, r v1.GatewayRole, out *re
 		}
 	}
 	out.clusterProblem(warning.GatewayAddressMissing, p.intent.Path, cluster.Path,
-		"cluster %s has no %s gateway address, so its instances are unreachable from this cluster: add an address to its gateways",
+		"cluster %s has no %s gateway address, so its instances are unreachable from this cluster: add an address to its gateways"+orPlanned,
 		cluster.Path.ShortClusterName(), roleNouns[r])
 	return nil
 }
+
+// orPlanned is the other remedy for a gateway without an address. It helps only if the callers have another cluster.
+const orPlanned = ", or set `planned: true` until it is in service"
 
 // roleNouns names the gateway roles in messages.
 var roleNouns = map[v1.GatewayRole]string{v1.EastWest: "east-west", v1.Ingress: "ingress", v1.Egress: "egress"}
@@ -200,7 +203,7 @@ func findIngressGateways(p *service, out *report) {
 			s.Cluster.ShortClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
 	}
 	if len(p.Endpoints) > 0 && p.spec.Headless {
-		out.limitation(warning.InstanceNotAddressable, p.intent.Path,
+		out.problem(warning.InstanceNotAddressable, p.intent.Path,
 			"clients can't call a specific instance on another cluster, because the service's name may resolve to any instance")
 	}
 }

@@ -215,7 +215,7 @@ func planEntry(p *service, e *Entry, out *report) {
 	e.TLSMode = p.TLSMode
 	if e.CrossesClusters() {
 		if p.needsSimpleTLS() {
-			out.limitation(warning.TLSModeOverridden, p.intent.Path,
+			out.problem(warning.TLSModeOverridden, p.intent.Path,
 				"tlsMode SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
 		}
 		e.TLSMode = v1.TLSIstioMutual

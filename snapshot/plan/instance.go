@@ -31,7 +31,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 	for _, endpoint := range p.reachable {
 		host := naming.InstanceHost(endpoint.Cluster.ClusterName(), p.Host)
 		if msg := field.CheckHost(host); msg != "" {
-			out.clusterProblem(warning.InstanceNotAddressable, p.intent.Path, endpoint.Cluster,
+			out.clusterProblem(warning.PerClusterNameInvalid, p.intent.Path, endpoint.Cluster,
 				"the instance on cluster %s has no valid per-cluster name (%s): choose a shorter globalName",
 				endpoint.Cluster.ShortClusterName(), msg)
 			continue

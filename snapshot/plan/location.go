@@ -67,11 +67,11 @@ func kubernetesHostLocations(p *service, out *report) []callerLocation {
 // a problem to out for any calls that can't.
 func canLeaveKubernetesHost(p *service, out *report) bool {
 	stay := func(calls, reason string) {
-		add := out.limitation
-		if p.Locality.Mode == "weighted" || p.state.RuleSplittingByCluster(p.intent) != "" { // these calls ignore the weights
-			add = out.problem
+		name := warning.KubernetesNameStaysLocal
+		if p.Locality.Mode == "weighted" || p.state.RuleSplittingByCluster(p.intent) != "" {
+			name = warning.KubernetesNameUnweighted
 		}
-		add(warning.KubernetesNameStaysLocal, p.intent.Path,
+		out.problem(name, p.intent.Path,
 			"%s to %s stay on this cluster, because %s: call %s to reach other clusters as well",
 			calls, p.KubernetesHost, reason, p.Host)
 	}

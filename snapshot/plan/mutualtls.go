@@ -62,7 +62,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 			number, _ := strconv.Atoi(port) // formatted by TargetPorts
 			m.PlainPorts = append(m.PlainPorts, number)
 		} else if wantsPlaintext && slices.Contains(p.Pods.Ports, port) {
-			out.problem(warning.TLSModeOverridden, p.intent.Path,
+			out.problem(warning.SharedPortRequiresTLS, p.intent.Path,
 				"pod port %s requires mutual TLS, because another service with the same pods and port requires it",
 				port)
 		}

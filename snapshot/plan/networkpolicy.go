@@ -50,7 +50,7 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 		return nil
 	}
 	if p.spec.IsInMesh() {
-		out.limitation(warning.IdentityNotEnforced, p.intent.Path,
+		out.problem(warning.IdentityNotEnforced, p.intent.Path,
 			"NOT ENFORCED BY IDENTITY: mesh is no-proxy, so no proxy authenticates callers. Instead, a NetworkPolicy in the cluster's bundle limits calls to the declared clients' namespaces, pods and CIDRs. It filters by port only, and works only if the cluster's network enforces NetworkPolicies")
 	}
 	var rules []NetworkRule

@@ -14,9 +14,8 @@ import (
 // with the intents, so it must not be modified.
 type Unit struct {
 	Source
-	Cluster     Cluster
-	Problems    []Problem // unordered, and may contain duplicates
-	Limitations []Problem // like Problems, but all of the intent is applied
+	Cluster  Cluster
+	Problems []Problem // unordered, and may contain duplicates
 
 	Group        *Group
 	Service      *Service // if several intents describe one service, set only for the first
@@ -88,6 +87,5 @@ func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Uni
 		}
 	}
 	u.Problems = out.problems
-	u.Limitations = out.limitations
 	return u
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -12,7 +13,7 @@ import (
 )
 
 // Problem explains why an intent could not be fully applied to a cluster, or warns about a setting that is
-// valid but inadvisable.
+// valid but inadvisable. For a problem on a cluster, [warning.Name.FailsIntent] says whether the intent fails there.
 type Problem struct {
 	Name    warning.Name `json:"name"`
 	Intent  intent.Path  `json:"intent"`
@@ -112,9 +113,8 @@ func SortProblems(list []Problem) {
 
 // A report collects problems. A nil report discards them.
 type report struct {
-	problems    []Problem
-	limitations []Problem
-	series      map[Problem]*series // by intent and message format
+	problems []Problem
+	series   map[Problem]*series // by intent and message format
 }
 
 // A series tracks problems that differ only in the other cluster that they mention.
@@ -164,6 +164,19 @@ func (r *report) clusterProblem(name warning.Name, p, cluster intent.Path, forma
 	s.last = len(r.problems)
 	s.message = found.Message
 	r.problems = append(r.problems, found)
+}
+
+// markUnreachable renames the problems about single serving clusters, for callers that have no other cluster left.
+func (r *report) markUnreachable() {
+	if r == nil {
+		return
+	}
+	for i, p := range r.problems {
+		if p.Cluster != "" {
+			r.problems[i].Name = warning.ServiceUnreachable
+			r.problems[i].Message = strings.Replace(p.Message, orPlanned, "", 1)
+		}
+	}
 }
 
 // maxSeries is the maximum number of problems listed per series.

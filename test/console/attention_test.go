@@ -14,8 +14,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestGenerationProblems checks that a cluster needs attention if some of its objects could not be
-// generated, even though it has acknowledged everything that it received.
+// TestGenerationProblems checks that a cluster needs attention if intents fail on it, and that it stays in sync.
 func TestGenerationProblems(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
@@ -31,17 +30,17 @@ func TestGenerationProblems(t *testing.T) {
 	node.Put(t, "/v2/clusters/shop-1", "{metadata: {name: shop-1}, spec: {network: shop-1, configSourceHosts: [shop-1.edge.example]}}")
 	node.Run(t, documents.String(), "apply", "-f", "-")
 	p.see("2 of 2 clusters need attention")
-	p.see("2 have generation problems")
-	p.see("the cluster has 600 generation problems")
+	p.see("2 have failing intents")
+	p.see("600 problems in its intents")
 	p.checkAccessibility("fleet with problems")
 	p.setColors("dark")
 	p.checkAccessibility("fleet with problems in the dark")
-	if status := node.Run(t, "", "status"); !strings.Contains(status, "\nshop-2            Failed (Incomplete)") {
+	if status := node.Run(t, "", "status"); !strings.Contains(status, "\nshop-2            InSync") {
 		t.Errorf("the status of the fleet is\n%s", status)
 	}
 	p.click("shop-2")
-	p.see("Configuration could not be generated for an intent")
-	p.see("Failed")
+	p.see("An intent fails here: ServiceUnreachable")
+	p.see("In sync")
 }
 
 // TestWaitingCluster checks that an agent without an istiod needs no attention, and that no page shows

@@ -24,7 +24,7 @@ first of these that applies:
   RollingOut    A rollout is delivering the documents.
   Drifted       Documents were changed by other means since the last apply. The next apply undoes these changes,
                 but gives back access only if you confirm that.
-  Failed        A cluster has rejected objects, or they could not be generated.
+  Failed        A cluster has rejected objects, or a problem fails one of the intents.
   Progressing   A connected cluster is not ready, or no cluster is connected.
   Ready         All connected clusters have the documents, and the pruned documents are no longer in effect on them.
                 A degraded cluster shows in the set's health and message.

@@ -21,7 +21,10 @@ Services. The hub compares these facts with the cluster record, the intents, and
 or is called by. The agent also probes the gateways, and lists the calls that proxies have reported as failed or
 refused. Use -o yaml to print the facts too.
 
-The exit code is 0 if the cluster is InSync and Healthy, 79 if it is Degraded or Failed, and otherwise 1.`
+The command also lists the problems that the intents have on this cluster, such as a gateway that its record lacks.
+
+The exit code is 79 if the cluster is Degraded or Failed, or if a problem fails an intent on it. Otherwise, it is 0 if
+the cluster is InSync and Healthy, and 1 if it is not.`
 
 func newDoctor(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
@@ -44,10 +47,10 @@ func newDoctor(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			switch {
+			case d.Health.State == response.StateDegraded, d.Sync.State == response.StateFailed, len(d.Problems) > 0:
+				return &cli.FindingsError{Message: "cluster " + intent.FormatClusters(d.Cluster) + " has errors"}
 			case d.Sync.State == response.StateInSync && d.Health.State == response.StateHealthy:
 				return nil
-			case d.Health.State == response.StateDegraded, d.Sync.State == response.StateFailed:
-				return &cli.FindingsError{Message: "cluster " + intent.FormatClusters(d.Cluster) + " has errors"}
 			}
 			return fmt.Errorf("cluster %s is not known to be in sync and healthy", intent.FormatClusters(d.Cluster))
 		},
@@ -63,6 +66,8 @@ func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
 		fmt.Fprintln(w)
 		writeClusterFindings(w, d.Findings)
 	}
+	writeProblems(w, d.Problems)
+	writeWarnings(w, "WARNING", d.Warnings)
 	writeListedCalls(w, d.FailedCalls)
 	if d.Sync.State == response.StateFailed {
 		fmt.Fprintf(w, "\nRun `meshwright status %s` to see the affected objects.\n", intent.FormatClusters(d.Cluster))

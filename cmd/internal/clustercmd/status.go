@@ -152,7 +152,7 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 			revision = listed.Lag.AcknowledgedRevision
 		}
 		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.Label(), listed.Health.State,
-			revision, cli.ConditionMessage(listed.Sync, listed.Health))
+			revision, describeAttention(&listed))
 		more -= len(response.ExpandClusters([]string{listed.Cluster}, s.ClusterGroups))
 	}
 	if len(rows) < len(s.NeedsAttention) {
@@ -161,6 +161,15 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
 	cli.PrintGroupHint(w, s.ClusterGroups)
+}
+
+// describeAttention says why a cluster needs attention.
+func describeAttention(c *response.ListedCluster) string {
+	message := cli.ConditionMessage(c.Sync, c.Health)
+	if c.Problems == 0 {
+		return message
+	}
+	return strings.TrimPrefix(message+"; some intents fail on the cluster: `meshwright doctor CLUSTER` lists the problems", "; ")
 }
 
 func writeFailingServices(w io.Writer, all []response.FailingService, f cli.Format) {
@@ -454,6 +463,9 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus, f cli.Format) {
 	}
 	cli.WriteRow(w, "CLUSTER", "SYNC", "HEALTH", "OBJECTS", "MESSAGE")
 	for _, c := range rows {
+		if len(c.Problems) > 0 {
+			c.Sync.Message = "see the problems below"
+		}
 		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, c.Cluster), c.Sync.Label(), c.Health.State,
 			len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
 	}

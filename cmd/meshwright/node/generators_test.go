@@ -204,7 +204,7 @@ func TestGeneratorNotAnswered(t *testing.T) {
 		t.Errorf("the status before the first answer is %s", got)
 	}
 	close(fail)
-	waitForStatus(t, n, "/v2/status", `"needsAttention":[{"cluster":"edge/a","sync":{"state":"Failed","reason":"Incomplete","message":"the cluster has 1 generation problem"},"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}`)
+	waitForStatus(t, n, "/v2/status", `"message":"no agent is reporting for the cluster"},"problems":1,`)
 	empty := entries()
 	g.answer.Store(&empty)
 	waitForStatus(t, n, statusURL(generatorURL), `"clusters":[]`)

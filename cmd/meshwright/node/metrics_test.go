@@ -62,7 +62,7 @@ func TestMetrics(t *testing.T) {
 		t.Errorf("GET /metrics: %d\n%s", status, page)
 	}
 	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/tasks/monitoring.md",
-		"meshwright_health_errors", "meshwright_health_service_outage", "meshwright_health_service_failing_ratio")
+		"meshwright_health_errors", "meshwright_health_problems", "meshwright_health_service_outage", "meshwright_health_service_failing_ratio")
 }
 
 // TestMonitoringFiles checks the hub's alerts and dashboard.

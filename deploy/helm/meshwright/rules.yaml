@@ -232,14 +232,17 @@ groups:
           summary: "A rollout failed {{ $value | humanizeDuration }} ago, and the hub has reverted its change."
           description: "Your files may still contain the change. Run `meshwright rollout list` to find the rollout."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-rollout-was-rolled-back
-      - alert: MeshwrightIntentNotGenerated
-        expr: max without (instance, pod) (meshwright_snapshot_problems) > 0
+      - alert: MeshwrightIntentProblem
+        # Only a scrape with a role has the series that name the project and the problem.
+        expr: |
+          max without (instance, pod) (meshwright_health_problems) > 0
+            or ignoring (project, problem) max without (instance, pod) (meshwright_snapshot_problems) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} problems prevent intents from being fully generated for their clusters."
-          description: "The objects that can be generated are delivered, and the rest are omitted."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-incomplete
+          summary: "Intents{{ with $labels.project }} of project {{ . }}{{ end }} have {{ with $labels.problem }}the problem {{ . }}{{ else }}problems{{ end }}."
+          description: "Run `meshwright status project {{ or $labels.project \"NAME\" }}` to see the intents, their clusters and the fix."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-intent-is-incomplete
       - alert: MeshwrightDNSNotPublished
         expr: sum without (instance, pod, state) (meshwright_dnsupdate_names{state!="published"}) > 0
         for: 15m

@@ -14,8 +14,11 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/emco"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // A groupEdit modifies a shallow copy of a group's spec, which is nil if the group does not exist.
@@ -192,10 +195,7 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 		}
 	}
 	if len(failures) > 0 {
-		return "", errors.New("the configuration for " + document.Name(path) + " cannot be fully generated" + list(failures,
-			func(s string) string {
-				return s
-			}))
+		return "", incompleteError(path, failures)
 	}
 	text := "the configuration for " + document.Name(path) + " has been generated"
 	if report.Message != "" {
@@ -204,6 +204,45 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 	return text + list(report.Clusters, func(c response.IntentDelivery) string {
 		return "cluster " + response.DescribeClusters(report.ClusterGroups, c.Cluster) + ": " + c.Sync.Label()
 	}), nil
+}
+
+// checkReachable returns an error if a service would be unreachable once only the app context's placements remain in st.
+// Until then, the clusters that the service leaves still serve its calls, so its status only warns.
+func (app *appContext) checkReachable(st *state.State) error {
+	group := st.Get(app.group)
+	if group == nil {
+		return nil
+	}
+	spec := *group.GroupSpec()
+	spec.Placements = narrowPlacements(st, spec.Placements, app.placements)
+	if samePlacements(&spec, group.GroupSpec()) {
+		return nil
+	}
+	op := intent.Op{Method: intent.Put, Path: group.Path, Object: &intent.Object{Path: group.Path, Metadata: group.Metadata, Spec: &spec}}
+	final, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
+	if err != nil {
+		return nil //nolint:nilerr // The reconciler keeps the old placements for as long as the store refuses this write.
+	}
+
+	var failures []string
+	for service := range final.List(intent.KindService, group.Path) {
+		for _, clusters := range plan.ClassesOf(final, service, plan.RoutingPart).Partition(final, plan.UnitClusters(final, service)) {
+			for _, p := range plan.BuildParts(final, service, final.Get(clusters[0]), plan.RoutingPart).Problems {
+				if p.Name == warning.ServiceUnreachable {
+					failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", final.DescribeClusters(clusters), document.Name(p.Intent), p.Message))
+				}
+			}
+		}
+	}
+	if len(failures) > 0 {
+		return incompleteError(group.Path, failures)
+	}
+	return nil
+}
+
+func incompleteError(group intent.Path, failures []string) error {
+	return errors.New("the configuration for " + document.Name(group) + " cannot be fully generated" +
+		list(failures, func(s string) string { return s }))
 }
 
 // awaitsMigration reports whether part of a service's configuration is omitted because the other group in a

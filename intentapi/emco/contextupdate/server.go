@@ -186,6 +186,9 @@ func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateR
 	}
 	text, err := s.describeDelivery(ctx, app, earlier != nil)
 	if err == nil {
+		err = app.checkReachable(s.Store.State())
+	}
+	if err == nil {
 		return text, nil
 	}
 	if undoErr := undo(ctx, changes); undoErr != nil {

@@ -3,7 +3,6 @@ package lint
 import (
 	"net/netip"
 	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -156,19 +155,4 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 		}
 	}
 	return out
-}
-
-// planLimitations returns the limits that planning finds in a service, and that fail no cluster.
-func planLimitations(st *state.State, service *intent.Object) clusterWarner {
-	if !plan.MayHaveLimitations(st, service) {
-		return nil
-	}
-	return func(cluster *intent.Object) (out []clusterWarning) {
-		for _, l := range plan.Build(st, service, cluster).Limitations {
-			if w := (clusterWarning{l.Name, l.Message}); !slices.Contains(out, w) {
-				out = append(out, w)
-			}
-		}
-		return out
-	}
 }

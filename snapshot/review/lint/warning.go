@@ -82,7 +82,7 @@ type clusterWarning struct {
 var clusterWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object) clusterWarner{
 	intent.KindService: {
 		enforcementWarnings, waypointRouteWarnings, remoteCallerWarnings, defeatedServiceWarnings, admittedNeighborWarnings,
-		skippedRouteWarnings, planLimitations,
+		skippedRouteWarnings,
 	},
 	intent.KindExternalService: {ambientNeighborWarnings},
 	intent.KindGroup:           {sidecarScopeWarnings, gatewayNeighborWarnings},

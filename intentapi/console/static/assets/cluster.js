@@ -48,7 +48,7 @@ function findings(status, items) {
     found.push(h(`li.notice.${{ Error: 'refused', Info: 'plain' }[level] ?? 'warned'}`, icon({ Error: 'cross', Progressing: 'clock', Unknown: 'question', Info: 'dot' }[level] ?? 'warning'),
       h('div', h('strong', `${level}: ${check}`), h('p', message), fix && h('p', fix), intent !== clusterPath(status.cluster) && h('p.intents', 'Required by the ', intentLink(intent)))));
   }
-  for (const problem of status.problems) add('refused', 'Configuration could not be generated for an intent', problem.message, [problem.intent]);
+  for (const problem of status.problems) add('refused', `An intent fails here: ${problem.name}`, problem.message, [problem.intent]);
   for (const warning of status.warnings) add('warned', 'Warning', warning.message, [pathOf(warning.object)].filter(Boolean));
   return found;
 }

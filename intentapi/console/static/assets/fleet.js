@@ -55,7 +55,7 @@ export const badges = (conditions) => stateKeys(conditions).map((key) => badge(k
 
 /** Returns the content of a cluster's Details column. */
 function detail(cluster) {
-  const message = messageOf(cluster);
+  const message = [messageOf(cluster), cluster.problems && `${count(cluster.problems, 'problem')} in its intents`].filter(Boolean).join('; ');
   if (cluster.sync.reason === 'Disconnected') return h('span', { title: message }, 'last seen ', ago(cluster.since), message && `; ${message}`);
   if (message) return h('span', { title: message }, message);
   if (cluster.sync.reason === 'NeverSeen') return 'registered, but has never connected';

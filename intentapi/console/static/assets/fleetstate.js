@@ -19,13 +19,14 @@ export const states = {
   Healthy: { label: 'Healthy', icon: 'check' },
 };
 
-/** What there is to say about clusters: the reasons of the sync states, and Degraded. The most urgent come first. */
+/** What there is to say about clusters: the reasons of the sync states, Degraded, and Problems. The most urgent come first. */
 export const reasons = {
   Quarantined: { phrase: (n) => `${be(n)} quarantined` },
   Rejected: { phrase: (n) => `${n === 1 ? 'rejects' : 'reject'} configuration` },
   Degraded: { phrase: (n) => `${be(n)} degraded` },
   NoEvidence: { phrase: (n) => `${be(n)} unverified` },
-  Incomplete: { phrase: (n) => `${have(n)} generation problems` },
+  Incomplete: { phrase: (n) => `${n === 1 ? 'lacks' : 'lack'} objects because of an error in the hub` },
+  Problems: { phrase: (n) => `${have(n)} failing intents` },
   Behind: { phrase: (n) => `${be(n)} pending` },
   Disconnected: { phrase: (n) => `${be(n)} disconnected` },
   NeverSeen: { phrase: (n) => `${have(n)} never connected` },
@@ -36,7 +37,7 @@ export const reasons = {
 };
 
 /** Returns the keys in `reasons` that apply to a cluster. */
-export const reasonKeys = ({ sync, health }) => [sync.reason, health.state].filter((key) => reasons[key]);
+export const reasonKeys = ({ sync, health, problems }) => [sync.reason, health.state, problems > 0 && !['Planned', 'Retired'].includes(sync.reason) && 'Problems'].filter((key) => reasons[key]);
 
 const reasonNames = Object.keys(reasons);
 
