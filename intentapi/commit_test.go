@@ -167,7 +167,7 @@ func TestEachWarning(t *testing.T) {
 			path:    tcpPath + "/clients/web",
 			body:    `{"labels":{"app":"web"},"allow":[{"name":"read","paths":["/rows/*"],"methods":["GET"],"ports":[5432]}]}`,
 			intent:  tcpPath + "/clients/web/rules/read",
-			message: "methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 5432",
+			message: "methods and paths have no effect on TCP and TLS ports, so every call is allowed on port 5432",
 			names:   []warning.Name{warning.AllowRuleWidened},
 		},
 		{

@@ -172,7 +172,8 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 	if err != nil {
 		return nil, err
 	}
-	out := r.Delivery.Intent(r.Context, r.State, p, delivery.IntentOptions{MarksOffline: marksOffline, CanRead: r.CanRead, Warnings: warnings})
+	options := delivery.IntentOptions{MarksOffline: marksOffline, CanRead: r.CanRead, Warnings: warnings}
+	out := r.Delivery.Intent(r.Context, r.State, p, options)
 	out.Warnings = append(out.Warnings, delivery.ReadableWarnings(r.Delivery.DrainingRouteWarnings(r.Context, r.State, p), r.CanRead)...)
 	for _, o := range r.State.RolloutsHolding(p) {
 		out.Warnings = append(out.Warnings, warning.About(warning.RolloutInProgress, p, "rollout "+o.Path.Name()+" is changing this object, so some clusters' configuration differs from the stored version"))

@@ -453,7 +453,7 @@ func TestStatusWithoutMesh(t *testing.T) {
 	delete(report, "revision")
 	diff(t, "status", parse(t, `{"path":"`+string(keyOf(path))+`",
 		"warnings":[{"name":"ManualForwardingRequired","object":"service/shop/production/clock","subject":"service shop/production/clock",
-		 "message":"on acme/edge-2, the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
+		 "message":"on acme/edge-2, the service is not in a mesh, so the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on port 123/UDP to service shop/clock"}],
 		"clusters":[
 		{"cluster":"acme/edge-1","problems":[],
 		 "sync":{"state":"Offline","reason":"NeverSeen","message":"Service, NetworkPolicy: delivered in the cluster's bundle, but the installer has not reported"},

@@ -350,3 +350,24 @@ func TestWhyWhileUnverified(t *testing.T) {
 	deliver(intent.AgentReport{})
 	diff(t, "in sync", []string{allowed, "refused NoMatchingRule: " + rejection}, []string{s.why(read), s.why(write)})
 }
+
+// TestCallersWithSilentServer checks that an app that no intent allows is not listed as a caller, if one serving cluster
+// refuses it and the other has never reported.
+func TestCallersWithSilentServer(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "POST", "/v2/apply", yamlDocument("Cluster", "name: acme/edge-3",
+		"network: n3, gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.3]}]"), yamlHeader)
+	s.must(200, "PUT", groupPath, `{"spec":{"namespace":"shop","apps":{"basket":{"serviceAccount":"*"}},"placements":[
+		{"apps":["basket"],"clusters":["acme/edge-1","acme/edge-3"]},
+		{"apps":["web","kiosk"],"clusters":["acme/edge-2"]}]}}`)
+	s.stayInSync("edge-1", "edge-2")
+
+	var callers response.Callers
+	parseInto(t, s.must(200, "GET", "/v2/callers?service=service/basket", "").body, &callers)
+	var clients []string
+	for _, c := range callers.Callers {
+		clients = append(clients, c.Client)
+	}
+	diff(t, "the callers", []string{"shop/production/web"}, clients)
+}

@@ -1,6 +1,8 @@
 package response
 
 import (
+	"strings"
+
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
@@ -111,6 +113,8 @@ type Way struct {
 	Possible bool     `json:"possible"`
 	Summary  []string `json:"summary"`            // a readable summary of the other fields, such as "GET /items is allowed"
 	Problems []string `json:"problems,omitempty"` // the reasons why calls fail
+	// The path of the route that answers all allowed calls with an injected error. The service still admits the callers.
+	AbortedBy intent.Path `json:"abortedBy,omitempty"`
 	// The callers' permissions. There are several entries if the permissions differ between the serving clusters.
 	Access []Access `json:"access,omitempty"`
 	// Where the calls go. The first matching route applies.
@@ -212,10 +216,15 @@ type CallChange struct {
 	Port     int         `json:"port"`
 	Clusters []string    `json:"clusters"` // the callers' clusters, or the name of an entry in `clusterGroups`
 	Effect   CallEffect  `json:"effect"`
-	Aspects  []Aspect    `json:"aspects"` // what changes about the calls, if they remain possible
-	Now      []string    `json:"now"`     // statements that are true only after the change, such as "GET /items is allowed"
-	Before   []string    `json:"before"`  // statements that were true only before the change, or why the calls are now impossible
-	Text     string      `json:"text"`    // a readable description of the change
+	// The changed fields on the path of calls that remain possible, such as routes.all.timeout. A field of a group or of a
+	// cluster record is followed by that document, as in "gateways.eastwest.addresses of dc".
+	Fields []string `json:"fields,omitempty"`
+	Now    []string `json:"now"`    // statements that are true only after the change, such as "GET /items is allowed"
+	Before []string `json:"before"` // statements that were true only before the change, or why the calls are now impossible
+	Text   string   `json:"text"`   // a readable description of the change
+	// The callers and their clusters, as `text` begins with them if the effect is `different`. Changes in which the rest
+	// of `text` is equal can share a line.
+	Caller string `json:"caller"`
 
 	// The objects whose effect on the calls can't be evaluated. The other fields don't take these objects into
 	// account.
@@ -225,6 +234,21 @@ type CallChange struct {
 	IsDeparture bool `json:"departure,omitempty"`
 	// Whether the calls end only because they lose their route. No policy refuses the caller.
 	IsStillAdmitted bool `json:"stillAdmitted,omitempty"`
+}
+
+// Difference describes how calls that remain possible change. It continues a text that names the calls, as in
+// ": routes.all.timeout. Now: GET is allowed". It is "" if nothing is known to change.
+func (c *CallChange) Difference() (text string) {
+	if len(c.Fields) > 0 {
+		text += ": " + strings.Join(c.Fields, ", ")
+	}
+	if len(c.Now) > 0 {
+		text += ". Now: " + strings.Join(c.Now, "; ")
+	}
+	if len(c.Before) > 0 {
+		text += ". Before: " + strings.Join(c.Before, "; ")
+	}
+	return text
 }
 
 // Drain reports that a write causes proxies to close their open connections to a service, or to all services if
@@ -260,14 +284,4 @@ const (
 	CallsDiffer       CallEffect = "different"
 	StaysPossible     CallEffect = "stillPossible" // the calls remain possible although the intents no longer allow them
 	NotEvaluated      CallEffect = "notEvaluated"
-)
-
-// Aspect is a property of calls that a write can change.
-type Aspect string
-
-// Valid values of [Aspect].
-const (
-	AspectAccess   Aspect = "access"
-	AspectRoutes   Aspect = "routes"
-	AspectSecurity Aspect = "security"
 )

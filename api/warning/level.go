@@ -12,7 +12,7 @@ var Tolerated = []Name{
 	JWKSStale, PolicyRenamed,
 
 	// The limit follows from the nature of the service, so no change to the intent removes it.
-	AuditIncomplete, IdentityNotEnforced, InstanceNotAddressable, KubernetesNameStaysLocal, ManualForwardingRequired, TLSModeOverridden,
+	IdentityNotEnforced, InstanceNotAddressable, KubernetesNameStaysLocal, ManualForwardingRequired, TLSModeOverridden,
 }
 
 // FailsIntent reports whether a problem named n fails its intent on the cluster that has the problem. That is the case if a

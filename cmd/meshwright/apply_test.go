@@ -72,13 +72,13 @@ func TestApplyEqualsPost(t *testing.T) {
 	}
 }
 
-// TestPreview prints each kind of change.
+// TestPreview prints each kind of change to a generated object.
 func TestPreview(t *testing.T) {
 	url := startServer(t, 200, "application/json", `{"revision":1,"clusters":[{"cluster":"edge/c1",
 		"added":[{"apiVersion":"v1","kind":"Gateway","metadata":{"namespace":"ns","name":"a"},"spec":{}}],
 		"changed":[{"kind":"VirtualService","namespace":"ns","name":"b","patch":{"spec":{"http":[{"timeout":"1s"}]}}}],
 		"removed":[{"kind":"DestinationRule","namespace":"ns","name":"c"}]}],"warnings":[{"name":"NoClients","message":"mind the gap"}]}`)
-	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", url)
+	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", url, "-o", "wide")
 	want := result{cli.ExitOK, `cluster c1
   + Gateway ns/a
   ~ VirtualService ns/b
@@ -86,6 +86,7 @@ func TestPreview(t *testing.T) {
         http:
         - timeout: 1s
   - DestinationRule ns/c
+0 documents, 0 calls and 1 cluster change.
 `, "warning: mind the gap\n"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -112,8 +113,8 @@ func TestPreviewOfManyCalls(t *testing.T) {
   + 20 calls from c1 become possible: GET is allowed (p/g/till0 to stock:80, p/g/till1 to stock:80, p/g/till2 to stock:80 and 17 more)
   + any app can now call stock:80: GET is allowed
   + office can now call stock:80: all calls are allowed
-This is a summary. To see each call and object, use -o wide.
-No cluster's configuration would change.
+  This is a summary. To see each call, use -o wide.
+0 documents, 22 calls and 0 clusters change.
 `, ""}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -124,6 +125,7 @@ No cluster's configuration would change.
 // other clusters lose.
 func TestPreviewOfClosedDataCenter(t *testing.T) {
 	p := response.Preview{Objects: []response.ObjectChange{{Path: intent.ClusterPath("edge", "dc"), Effect: intent.Deleted}}}
+	p.Documents = []response.DocumentChange{{Name: "cluster dc", Before: "kind: Cluster\n"}}
 	for i := range 5 {
 		for _, c := range [][2]string{{"edge/dc", "the app no longer runs there"}, {"edge/shop-1", "no cluster runs the service"}} {
 			p.Traffic = append(p.Traffic, response.CallChange{
@@ -138,15 +140,13 @@ func TestPreviewOfClosedDataCenter(t *testing.T) {
 	for i := range 12 {
 		p.Notes = append(p.Notes, fmt.Sprint("note ", i))
 	}
-	p.Clusters[7].Delivery = response.DeliveryChange{From: "xds", To: "bundle"}
-	want := `would delete cluster dc
+	want := `- cluster dc
 calls
   - 5 calls from dc become impossible: the app no longer runs there (p/g/a to s0:80, p/g/a to s1:80, p/g/a to s2:80 and 2 more)
   - 5 calls from shop-1 become impossible: no cluster runs the service (p/g/a to s0:80, p/g/a to s1:80, p/g/a to s2:80, p/g/a to s3:80, p/g/a to s4:80)
   ! ` + strings.Join(p.Notes, "\n  ! ") + `
-each of 299 clusters (shop-0 and others): 1 object removed
-cluster shop-7: 1 object removed, delivery: bundle, was xds
-This is a summary. To see each call and object, use -o wide.
+  This is a summary. To see each call, use -o wide.
+1 document, 10 calls and 300 clusters change.
 `
 	got := meshwright(shortGroup, nil, "apply", "--dry-run", "-f", "-", "--server", serveJSON(t, p))
 	if diff := cmp.Diff(result{cli.ExitOK, want, ""}, got); diff != "" {

@@ -80,7 +80,8 @@ func TestChainOutput(t *testing.T) {
 	showScreens := func(title string, lines ...string) {
 		fmt.Fprintf(&transcript, "# %s\n\n", title)
 		for _, line := range lines {
-			if count := strings.Count(show(line), "\n"); count > cli.ScreenLines {
+			documents, rest, _ := strings.Cut(show(line), "\ncalls\n") // a plan's documents are shortened separately
+			if count := max(strings.Count(documents, "\n"), strings.Count(rest, "\n")); count > cli.ScreenLines {
 				t.Errorf("%s: `meshwright %s` prints %d lines, which is more than one screen", title, line, count)
 			}
 		}
@@ -139,7 +140,7 @@ func TestChainOutput(t *testing.T) {
 // misplacedPhrases returns the keys and strings in a JSON value that contain a space, except in fields that are meant
 // for people.
 func misplacedPhrases(field string, value any) (phrases []string) {
-	if slices.Contains([]string{"message", "description", "text", "fix", "now", "before", "warnings", "notes", "documents"}, field) {
+	if slices.Contains([]string{"message", "description", "text", "fix", "caller", "fields", "now", "before", "warnings", "notes", "documents"}, field) {
 		return nil
 	}
 	switch v := value.(type) {

@@ -447,7 +447,7 @@ func provokeGenerationProblem(t *testing.T) {
 	mustRun(t, withoutGateway, nil, "apply", "-f", "-", "--confirm", "--server", s.url)
 	s.waitForOutput([]string{"status", "edge/shop-2"}, "gateway", "service shop/prod/catalog")
 	s.waitForOutput([]string{"status", "-o", "json"}, `"withProblems": 2`)
-	s.waitForOutput([]string{"status"}, "shop-2", "`meshwright doctor CLUSTER` lists the problems")
+	s.waitForOutput([]string{"status"}, "shop-2", "`meshwright doctor shop-2` lists the problems")
 	if got := meshwright("", nil, "doctor", "shop-1", "--server", s.url); got.Code != 79 || !strings.Contains(got.Stdout, "no east-west gateway") {
 		t.Errorf("doctor exits with %d, and prints:\n%s", got.Code, got.Stdout)
 	}

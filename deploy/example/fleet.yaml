@@ -68,5 +68,4 @@ spec:
   targetPort: 8080
   clients:
   - name: frontend
-    serviceAccount: frontend
     allow: [GET /items, GET /items/*]

@@ -164,12 +164,12 @@ tests:
           - exp_labels: { severity: warning, job: with-role, project: shop, problem: JWKSStale }
             exp_annotations:
               summary: Intents of project shop have the problem JWKSStale.
-              description: Run `meshwright status project shop` to see the intents, their clusters and the fix.
+              description: Run `meshwright status project shop` to find the affected clusters.
               runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-intent-is-incomplete
           - exp_labels: { severity: warning, job: without-role }
             exp_annotations:
               summary: Intents have problems.
-              description: Run `meshwright status project NAME` to see the intents, their clusters and the fix.
+              description: Run `meshwright status` to find the affected clusters.
               runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-intent-is-incomplete
 
   - name: members have diverged

@@ -375,13 +375,6 @@ Approvals:
   additionalProperties: false
   type: object
   description: Approvals is the result of approving a list of expected agents. Each expected agent is in exactly one of the first four lists.
-Aspect:
-  type: string
-  enum:
-    - access
-    - routes
-    - security
-  description: Aspect is a property of calls that a write can change.
 Audit:
   properties:
     allow:
@@ -577,11 +570,11 @@ CallChange:
       description: The callers' clusters, or the name of an entry in `clusterGroups`.
     effect:
       $ref: '#/components/schemas/CallEffect'
-    aspects:
+    fields:
       items:
-        $ref: '#/components/schemas/Aspect'
+        type: string
       type: array
-      description: What changes about the calls, if they remain possible.
+      description: The changed fields on the path of calls that remain possible, such as routes.all.timeout. A field of a group or of a cluster record is followed by that document, as in "gateways.eastwest.addresses of dc".
     now:
       items:
         type: string
@@ -595,6 +588,9 @@ CallChange:
     text:
       type: string
       description: A readable description of the change.
+    caller:
+      type: string
+      description: The callers and their clusters, as `text` begins with them if the effect is `different`. Changes in which the rest of `text` is equal can share a line.
     notEvaluated:
       items:
         $ref: '#/components/schemas/Unevaluated'
@@ -615,10 +611,10 @@ CallChange:
     - port
     - clusters
     - effect
-    - aspects
     - now
     - before
     - text
+    - caller
   description: CallChange is the effect of a write on one caller's calls to one port. Callers in several clusters share one CallChange if the effect is the same for all of them.
 CallEffect:
   type: string
@@ -4275,6 +4271,9 @@ Way:
         type: string
       type: array
       description: The reasons why calls fail.
+    abortedBy:
+      type: string
+      description: The path of the route that answers all allowed calls with an injected error. The service still admits the callers.
     access:
       items:
         $ref: '#/components/schemas/Access'

@@ -132,7 +132,8 @@ func remoteGateway(p *service, cluster *intent.Object, r v1.GatewayRole, out *re
 		}
 	}
 	out.clusterProblem(warning.GatewayAddressMissing, p.intent.Path, cluster.Path,
-		"cluster %s has no %s gateway address, so its instances are unreachable from this cluster: add an address to its gateways"+orPlanned,
+		"cluster %s has no %s gateway address, so its instances are unreachable from this cluster: add an address to its gateways"+
+			orPlanned,
 		cluster.Path.ShortClusterName(), roleNouns[r])
 	return nil
 }

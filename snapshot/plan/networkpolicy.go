@@ -185,7 +185,7 @@ func allowedPorts(p *service, rule ClientRule, out *report) []v1.ServicePort {
 		return nil
 	}
 	out.problem(warning.AllowRuleWidened, rule.Path,
-		"methods and paths can't be checked without a sidecar, so every call is allowed on ports %s",
+		"methods and paths can't be checked without a sidecar, so every call is allowed on %s",
 		describePorts(ports))
 	return ports
 }
@@ -200,7 +200,7 @@ func deniedPorts(p *service, rule ClientRule, out *report) []v1.ServicePort {
 	methods, paths := intent.HTTPLimits(rule.Spec)
 	if len(methods)+len(paths)+len(rule.Spec.Users)+len(rule.Spec.When) > 0 {
 		out.problem(warning.DenyRuleWidened, rule.Path,
-			"methods, paths, users and when conditions can't be checked without a sidecar, so every call is denied on ports %s",
+			"methods, paths, users and when conditions can't be checked without a sidecar, so every call is denied on %s",
 			describePorts(ports))
 	}
 	return ports

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"strconv"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -23,8 +22,8 @@ func openPorts(p *service, svc *intent.Object, out *report) []string {
 	}
 	for _, other := range p.podServices() {
 		if theirs := CommonPorts(ports, other); len(theirs) > 0 {
-			out.problem(warning.OpenPortIgnored, svc.Path, "openPorts has no effect on pod ports %s, which belong to %s",
-				strings.Join(theirs, ", "), other.Path)
+			out.problem(warning.OpenPortIgnored, svc.Path, "openPorts has no effect on pod %s, which %s declares",
+				NamePorts(theirs), other.Path)
 			ports = without(ports, theirs)
 		}
 	}

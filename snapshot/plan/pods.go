@@ -123,8 +123,8 @@ func restrictToOwnPorts(p *service, action v1.Action, c *Client, scopes []Scope,
 			}
 			for _, other := range p.overlapping {
 				if theirs := CommonPorts(op.Ports, other); len(theirs) > 0 {
-					out.problem(warning.RulePortIgnored, c.Path, "the client's rules have no effect on pod ports %s, which belong to %s",
-						strings.Join(theirs, ", "), other.Path)
+					out.problem(warning.RulePortIgnored, c.Path, "the client's rules have no effect on pod %s, which %s declares",
+						NamePorts(theirs), other.Path)
 				}
 			}
 		}

@@ -44,5 +44,13 @@ func describePorts(ports []v1.ServicePort) string {
 	for i, port := range ports {
 		words[i] = fmt.Sprintf("%d/%s", port.Port, TransportProtocol(port))
 	}
-	return strings.Join(words, ", ")
+	return NamePorts(words)
+}
+
+// NamePorts returns a text such as "port 80" or "ports 80, 81".
+func NamePorts(ports []string) string {
+	if len(ports) == 1 {
+		return "port " + ports[0]
+	}
+	return "ports " + strings.Join(ports, ", ")
 }

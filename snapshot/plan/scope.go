@@ -54,7 +54,7 @@ func ClientRuleProblems(service *v1.ServiceSpec, rule ClientRule) []Problem {
 	return out.problems
 }
 
-const allowsNothingOnPorts = "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports %s"
+const allowsNothingOnPorts = "users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on %s"
 
 // warnOfUnlistedPorts warns that a rule about HTTP requests skips the service's other ports. The rule did not ask for
 // those ports, so a cluster's plan does not contain this problem, which would make the service fail.
@@ -63,12 +63,12 @@ func warnOfUnlistedPorts(service *v1.ServiceSpec, rule ClientRule, out *report) 
 		return
 	}
 	if ports := tcpPorts(service); rule.Spec.Action == v1.Allow && len(ports) > 0 {
-		out.problem(warning.AllowRuleNarrowed, rule.Path, allowsNothingOnPorts, strings.Join(ports, ", "))
+		out.problem(warning.AllowRuleNarrowed, rule.Path, allowsNothingOnPorts, NamePorts(ports))
 	}
 	if ports := sparedTCPPorts(service); rule.Spec.Action == v1.Deny && len(ports) > 0 {
 		out.problem(warning.DenyRuleNarrowed, rule.Path,
-			"users and request conditions can't be checked on TCP and TLS ports, so nothing is denied on ports %s: list them in the ports field to deny all of the client's calls to them",
-			strings.Join(ports, ", "))
+			"users and request conditions can't be checked on TCP and TLS ports, so nothing is denied on %s: to deny all of the client's calls there, use the ports field",
+			NamePorts(ports))
 	}
 }
 
@@ -120,8 +120,8 @@ func allowScopes(service *v1.ServiceSpec, rule *ClientRule, out *report) []Scope
 	switch {
 	case limited && !needsHTTP && len(ports.TCP) > 0:
 		out.problem(warning.AllowRuleWidened, rule.Path,
-			"methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports %s",
-			strings.Join(ports.TCP, ", "))
+			"methods and paths have no effect on TCP and TLS ports, so every call is allowed on %s",
+			NamePorts(ports.TCP))
 	case limited && !needsHTTP && !service.IsHTTP():
 		out.problem(warning.AllowRuleEmpty, rule.Path,
 			"this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths")
@@ -129,7 +129,7 @@ func allowScopes(service *v1.ServiceSpec, rule *ClientRule, out *report) []Scope
 		out.problem(warning.AllowRuleEmpty, rule.Path,
 			"this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field")
 	case needsHTTP && len(ports.TCP) > 0:
-		out.problem(warning.AllowRuleNarrowed, rule.Path, allowsNothingOnPorts, strings.Join(ports.TCP, ", "))
+		out.problem(warning.AllowRuleNarrowed, rule.Path, allowsNothingOnPorts, NamePorts(ports.TCP))
 	}
 	if !limited && !needsHTTP {
 		return []Scope{{Conditions: conditions(rule.Spec, true), Operations: operations(nil, nil, append(ports.HTTP, ports.TCP...), nil)}}

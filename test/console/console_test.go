@@ -97,8 +97,7 @@ func TestRollout(t *testing.T) {
 	p.see("wave 1 is soaking until")
 	p.see("2 in sync · 2 health unknown · 2 with evidence from acknowledgment")
 	p.expectValue("document.querySelector('.panel:has(.actions) ul')?.innerText ?? ''",
-		"Removed the serviceAccount of the client frontend from the service catalog\n"+
-			"Changed port from 8080 to 8081 on the service catalog\nChanged targetPort from 8080 to 8081 on the service catalog")
+		"Changed port from 8080 to 8081 on the service catalog\nChanged targetPort from 8080 to 8081 on the service catalog")
 	p.checkAccessibility("rollout")
 	p.click("Pause")
 	p.see("waiting to be resumed")
@@ -110,6 +109,10 @@ func TestRollout(t *testing.T) {
 
 	p.click("shop-1")
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
+	p.see("~ service shop/prod/catalog")
+	p.see("+  port: 8081")
+	p.see("will be closed within 45 s")
+	p.do("the cluster's objects", "document.querySelector('.history details details summary')", "e.click()")
 	p.see(`"8081"`)
 	p.checkAccessibility("cluster with its history")
 	p.click("Activity")

@@ -30,6 +30,7 @@ func TestIntentSets(t *testing.T) {
 
 	m.refuseInvalidSpecs(t)
 	m.rejectBadDocument(t)
+	m.failOnProblem(t)
 	m.surviveOutage(t)
 	m.surviveKillBeforeApply(t)
 	m.surviveKillAfterApply(t)
@@ -160,6 +161,17 @@ func (m *managementCluster) rejectBadDocument(t *testing.T) {
 	m.putSpec(t, prodSet, spec)
 	m.waitForStatus(t, prodSet, badField)
 	m.checkWrites(t, before)
+}
+
+// failOnProblem checks that a call that can't work fails the team's IntentSet, and no cluster.
+func (m *managementCluster) failOnProblem(t *testing.T) {
+	m.putSpec(t, prodSet, m.specWith(edit(m.catalog, "[frontend, till]", "[frontend, till, {name: kiosk, serviceAccount: kiosk}]")))
+	m.waitForStatus(t, prodSet, setStatus{"Failed", "0/2", "group shop/prod is Failed on shop-1: the client's calls are refused because " +
+		"its app is not placed on any cluster, so its identity has no trust domain: place app kiosk on a cluster"})
+	if clusters := m.shell.Exec(t, "meshwright get clusters"); strings.Contains(clusters, "Failed") {
+		t.Errorf("the clusters are\n%s", clusters)
+	}
+	m.restoreDocuments(t)
 }
 
 func (m *managementCluster) surviveOutage(t *testing.T) {
@@ -369,7 +381,8 @@ func (m *managementCluster) checkTokens(t *testing.T) {
 func (m *managementCluster) checkEvents(t *testing.T) {
 	want := []string{
 		"Normal Applied", "Normal Progressing", "Normal Ready", "Normal RollingOut", "Normal Waiting",
-		"Warning AppliedWithWarnings", "Warning Drifted", "Warning Paused", "Warning Rejected", "Warning RolledBack", "Warning Unauthorized", "Warning Unavailable",
+		"Warning AppliedWithWarnings", "Warning Drifted", "Warning Failed", "Warning Paused", "Warning Rejected",
+		"Warning RolledBack", "Warning Unauthorized", "Warning Unavailable",
 	}
 	wait.Until(t, "the events", func() error {
 		var events eventsv1.EventList

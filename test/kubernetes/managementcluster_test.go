@@ -276,6 +276,7 @@ var stateMeanings = map[string]struct{ conditions, health string }{
 	"Rejected":     {"Ready=False Stalled=True", "Degraded"},
 	"Unauthorized": {"Ready=False Stalled=True", "Degraded"},
 	"RolledBack":   {"Ready=False Stalled=True", "Degraded"},
+	"Failed":       {"Ready=False Stalled=True", "Degraded"},
 	"Drifted":      {"Ready=False Stalled=True", "Degraded"},
 }
 

@@ -37,7 +37,7 @@ func TestUnknownTargetPort(t *testing.T) {
 
 	// The client rule for PUT shows when the proxy has received the write.
 	expectWarning(m.Apply(t, orders("[{port: 80, protocol: HTTP}, {port: 8080, protocol: HTTP}]")+
-		denyDoc("orders", "web", "no-put", "paths: ['*'], methods: [PUT], ports: [80]")), "this deny rule also applies to ports 8080")
+		denyDoc("orders", "web", "no-put", "paths: ['*'], methods: [PUT], ports: [80]")), "this deny rule also applies to port 8080")
 	web.Expect(t, http.StatusForbidden, "PUT", first)
 	web.Expect(t, http.StatusForbidden, "PUT", second)
 
@@ -45,7 +45,7 @@ func TestUnknownTargetPort(t *testing.T) {
 	web.Expect(t, http.StatusOK, "PUT", second)
 	web.Expect(t, http.StatusForbidden, "PUT", first)
 
-	expectWarning(m.Apply(t, orders("[{port: 80, protocol: HTTP}]")+allowDoc("orders", "web", "read", "paths: ['*'], methods: [GET], ports: [80]")), "calls to ports 80 are refused if")
+	expectWarning(m.Apply(t, orders("[{port: 80, protocol: HTTP}]")+allowDoc("orders", "web", "read", "paths: ['*'], methods: [GET], ports: [80]")), "calls to port 80 are refused if")
 	web.Expect(t, http.StatusForbidden, "GET", first)
 	web.Expect(t, http.StatusForbidden, "GET", second)
 	m.Apply(t, orders("[{port: 80, protocol: HTTP, targetPort: 8080}]"))

@@ -24,23 +24,36 @@ func PrintCallChanges(out io.Writer, changes []response.CallChange, groups []res
 	writeCallChanges(out, &response.Preview{Traffic: changes, ClusterGroups: groups}, f != FormatWide && len(changes) > ScreenLines/2)
 }
 
-// writeCallChanges writes how the calls in p change. If combines is set, calls that change in the same way share a line.
+// writeCallChanges writes how the calls in p change. The callers of a service that have the same difference share a line.
+// If combines is set, so do all calls from the same clusters that change in the same way.
 func writeCallChanges(out io.Writer, p *response.Preview, combines bool) {
 	// If only cluster records change, as when a shop opens or closes, the rules for its calls are not news.
 	isIntent := func(o response.ObjectChange) bool {
 		return o.Path.Project() != "" || o.Path.Kind() == intent.KindGenerator
 	}
 	keepsIntents := len(p.Objects) > 0 && !slices.ContainsFunc(p.Objects, isIntent)
-	effectOf := func(c response.CallChange) string {
-		if !combines {
-			return ""
+	effectOf := func(c response.CallChange) string { return sharedEffect(&c, p.ClusterGroups, keepsIntents) }
+	callsWith := map[string]int{} // by effect
+	for _, c := range p.Traffic {
+		if combines && effectOf(c) != "" {
+			callsWith[effectOf(c)]++
 		}
-		return sharedEffect(&c, p.ClusterGroups, keepsIntents)
 	}
-	for effect, alike := range GroupBy(p.Traffic, effectOf) {
+	isCombined := func(c response.CallChange) bool { return combines && callsWith[effectOf(c)] > 1 }
+	lineOf := func(c response.CallChange) string {
+		switch {
+		case isCombined(c):
+			return effectOf(c)
+		case c.Effect == response.CallsDiffer:
+			return strings.TrimPrefix(c.Text, c.Caller)
+		}
+		return ""
+	}
+
+	for effect, alike := range GroupBy(p.Traffic, lineOf) {
 		c := alike[0]
-		if len(alike) == 1 {
-			fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], c.Text)
+		if !isCombined(c) {
+			fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], joinCallers(alike, combines))
 			continue
 		}
 
@@ -54,6 +67,24 @@ func writeCallChanges(out io.Writer, p *response.Preview, combines bool) {
 		}
 		fmt.Fprintf(out, "  %s %d calls %s (%s)\n", trafficSigns[c.Effect], len(alike), effect, list)
 	}
+}
+
+// joinCallers returns the text of changes that differ only in their callers. If counts is set, it counts a long list of
+// callers, unless they lose something.
+func joinCallers(alike []response.CallChange, counts bool) string {
+	first := alike[0]
+	if len(alike) == 1 {
+		return first.Text
+	}
+	var callers []string
+	for _, c := range alike {
+		callers = append(callers, c.Caller)
+	}
+	list := strings.Join(callers, ", ")
+	if counts && len(first.Before) == 0 {
+		list = listSome(callers)
+	}
+	return list + strings.TrimPrefix(first.Text, first.Caller)
 }
 
 // sharedEffect describes a change without naming its app and service, so that equal changes can be combined. It
@@ -92,14 +123,7 @@ func sharedEffect(c *response.CallChange, groups []response.ClusterGroup, keepsI
 		}
 		return from + " are not evaluated: " + strings.Join(reasons, "; ")
 	case c.Effect == response.CallsDiffer:
-		from += " change."
-		if now != "" {
-			from += " Now: " + now + "."
-		}
-		if before != "" {
-			from += " Before: " + before + "."
-		}
-		return from
+		return from + " change" + c.Difference()
 	}
 	return ""
 }

@@ -8,59 +8,64 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// PrintPreview prints the hub's response to a dry run. As a table, its effects are summarized to fit on one screen
-// together with the warnings and losses, which are always printed.
+// PrintPreview prints the hub's response to a dry run. A table shows the changed documents, the calls and a line of counts. It
+// shortens the documents to about a screen and the calls to half a screen, but has every warning and loss. [FormatWide]
+// shortens nothing, and adds each cluster's generated objects.
 func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
-	var warnings, head, tail strings.Builder
-	PrintRunning(&warnings, p)
-	printWarnings(&warnings, p.Warnings, f)
-	fmt.Fprint(stderr, warnings.String())
+	PrintRunning(stderr, p)
+	printWarnings(stderr, p.Warnings, f)
 	if !f.IsTable() {
 		return PrintValue(out, f, p, nil)
 	}
 
-	var changes []Change
-	for _, o := range p.Objects {
-		isDocument := slices.ContainsFunc(document.Nouns, func(n document.Noun) bool {
-			return n.Kind == o.Path.Kind() && !n.Kind.IsEntry()
-		})
-		if o.Effect == intent.Deleted {
-			changes = append(changes, Change{o.Path, "would delete"})
-		} else if o.Effect == intent.Created && isDocument {
-			changes = append(changes, Change{o.Path, "would create"})
-		}
-	}
-	writeChanges(&head, changes, f)
-	PrintSteps(&head, p)
-	PrintLosses(&tail, p.NeedsConfirmation)
-	if len(p.Clusters) == 0 {
-		tail.WriteString("No cluster's configuration would change.\n")
-	}
-
-	const reserved = 2 // for a hint and an error
-	room := ScreenLines - reserved - strings.Count(warnings.String()+head.String()+tail.String(), "\n")
+	maxLines := ScreenLines
 	if f == FormatWide {
-		room = math.MaxInt
+		maxLines = math.MaxInt
 	}
-	effects, isSummary, err := FormatEffects(p, room)
+	documents, err := FormatDocumentChanges(p.Documents, maxLines)
 	if err != nil {
 		return err
 	}
-	head.WriteString(effects)
+	fmt.Fprint(out, documents)
+	calls, isSummary := FormatCalls(p, maxLines/2)
+	fmt.Fprint(out, calls)
 	if isSummary {
-		head.WriteString("This is a summary. To see each call and object, use -o wide.\n")
-	} else {
-		PrintGroupHint(&head, p.ClusterGroups)
+		fmt.Fprintln(out, "  This is a summary. To see each call, use -o wide.")
 	}
-	_, err = fmt.Fprint(out, head.String(), tail.String())
-	return err
+	PrintSteps(out, p)
+	if f == FormatWide {
+		if err := PrintObjectChanges(out, p); err != nil {
+			return err
+		}
+		PrintGroupHint(out, p.ClusterGroups)
+	}
+	fmt.Fprintln(out, CountChanges(p))
+	PrintLosses(out, p.NeedsConfirmation)
+	return nil
+}
+
+// CountChanges returns a sentence such as "1 document, 2 calls and 201 clusters change."
+func CountChanges(p *response.Preview) string {
+	var names []string
+	for _, c := range p.Clusters {
+		names = append(names, c.Cluster)
+	}
+	clusters := sets.New(response.ExpandClusters(names, p.ClusterGroups)...).Len()
+	documents := Count(len(p.Documents), "document")
+	switch {
+	case p.IsIncomplete():
+		return documents + ", " + Count(clusters, "cluster") + " and an unknown number of calls change."
+	case len(p.Objects)+len(p.Documents)+len(p.Traffic)+clusters == 0:
+		return "Nothing changes."
+	}
+	return documents + ", " + Count(len(p.Traffic), "call") + " and " + Count(clusters, "cluster") + " change."
 }
 
 // PrintRunning prints the running rollouts that already contain part of the previewed change.
@@ -77,52 +82,36 @@ func PrintSteps(out io.Writer, p *response.Preview) {
 	}
 }
 
-// A brevity says how much of a preview's effects is left out. Each value includes the ones before it.
-type brevity int
-
-const (
-	complete brevity = iota
-	withoutPatches
-	countedObjects
-	combinedCalls
-)
-
-// FormatEffects says how the calls and each cluster's objects change, in as much detail as fits into maxLines. Even
-// the shortest summary contains each note and names each lost call, unless its app has left the cluster, so it may be longer than maxLines.
-func FormatEffects(p *response.Preview, maxLines int) (text string, isSummary bool, _ error) {
-	var all string
-	for b := complete; b <= combinedCalls; b++ {
+// FormatCalls says how the calls change. If that takes more than maxLines, it combines the calls that change in the same way.
+// Such a summary still has each note and names each lost call, unless its app has left the cluster, so it may be longer.
+func FormatCalls(p *response.Preview, maxLines int) (text string, isSummary bool) {
+	format := func(combines bool) string {
 		var out strings.Builder
-		if err := writeEffects(&out, p, b); err != nil {
-			return "", false, err
+		writeCallChanges(&out, p, combines)
+		for _, note := range p.Notes {
+			fmt.Fprintf(&out, "  ! %s\n", note)
 		}
-		text = out.String()
-		if b == complete {
-			all = text
+		writeDrains(&out, p.Drains, combines)
+		if out.Len() == 0 {
+			return ""
 		}
-		if strings.Count(text, "\n") <= maxLines {
-			break
-		}
+		return "calls\n" + out.String()
 	}
-	return text, text != all, nil
+
+	all := format(false)
+	// A line that many callers share fills the screen as well.
+	if max(strings.Count(all, "\n"), len(p.Traffic)) <= maxLines {
+		return all, false
+	}
+	text = format(true)
+	return text, text != all
 }
 
-func writeEffects(out io.Writer, p *response.Preview, b brevity) error {
-	if len(p.Traffic)+len(p.Drains)+len(p.Notes) > 0 {
-		fmt.Fprintln(out, "calls")
-	}
-	writeCallChanges(out, p, b >= combinedCalls)
-	for _, note := range p.Notes {
-		fmt.Fprintf(out, "  ! %s\n", note)
-	}
-	writeDrains(out, p.Drains, b >= combinedCalls)
-	if b >= countedObjects {
-		writeObjectCounts(out, p)
-		return nil
-	}
+// PrintObjectChanges prints how each cluster's generated objects change.
+func PrintObjectChanges(out io.Writer, p *response.Preview) error {
 	for _, c := range p.Clusters {
 		fmt.Fprintln(out, clusterHeading(p, c.Cluster))
-		if err := writeObjectChanges(out, &c, b < withoutPatches); err != nil {
+		if err := writeObjectChanges(out, &c); err != nil {
 			return err
 		}
 	}
@@ -136,9 +125,9 @@ func clusterHeading(p *response.Preview, name string) string {
 	return "cluster " + intent.FormatClusters(name)
 }
 
-func writeObjectChanges(out io.Writer, c *response.ClusterDiff, hasPatches bool) error {
+func writeObjectChanges(out io.Writer, c *response.ClusterDiff) error {
 	if c.Delivery.To != "" {
-		fmt.Fprintf(out, "  ~ %s\n", describeDelivery(c.Delivery))
+		fmt.Fprintf(out, "  ~ delivery: %s, was %s\n", c.Delivery.To, c.Delivery.From)
 	}
 	for _, manifest := range c.Added {
 		o := unstructured.Unstructured{Object: manifest}
@@ -146,7 +135,7 @@ func writeObjectChanges(out io.Writer, c *response.ClusterDiff, hasPatches bool)
 	}
 	for _, o := range c.Changed {
 		fmt.Fprintf(out, "  ~ %s %s/%s\n", o.Kind, o.Namespace, o.Name)
-		if o.Patch == nil || !hasPatches {
+		if o.Patch == nil {
 			continue
 		}
 		patch, err := yaml.JSONToYAML(o.Patch)
@@ -159,49 +148,4 @@ func writeObjectChanges(out io.Writer, c *response.ClusterDiff, hasPatches bool)
 		fmt.Fprintf(out, "  - %s %s/%s\n", o.Kind, o.Namespace, o.Name)
 	}
 	return nil
-}
-
-func describeDelivery(d response.DeliveryChange) string {
-	return fmt.Sprintf("delivery: %s, was %s", d.To, d.From)
-}
-
-// writeObjectCounts writes one line for each cluster. Many clusters with the same counts share a line, even if their
-// objects differ.
-func writeObjectCounts(out io.Writer, p *response.Preview) {
-	for counts, alike := range GroupBy(p.Clusters, countObjects) {
-		var names []string
-		for _, c := range alike {
-			names = append(names, c.Cluster)
-		}
-		if len(names) > maxListed {
-			fmt.Fprintf(out, "each of %s: %s\n", DescribeClusters(p.ClusterGroups, names), counts)
-			continue
-		}
-		for _, name := range names {
-			fmt.Fprintf(out, "%s: %s\n", clusterHeading(p, name), counts)
-		}
-	}
-}
-
-// countObjects returns a text such as "4 objects added, 2 changed".
-func countObjects(c response.ClusterDiff) string {
-	var parts []string
-	add := func(n int, verb string) {
-		switch {
-		case n == 0:
-		case len(parts) > 0:
-			parts = append(parts, fmt.Sprint(n, " ", verb))
-		case n == 1:
-			parts = append(parts, "1 object "+verb)
-		default:
-			parts = append(parts, fmt.Sprint(n, " objects ", verb))
-		}
-	}
-	add(len(c.Added), "added")
-	add(len(c.Changed), "changed")
-	add(len(c.Removed), "removed")
-	if c.Delivery.To != "" {
-		parts = append(parts, describeDelivery(c.Delivery))
-	}
-	return strings.Join(parts, ", ")
 }

@@ -17,6 +17,14 @@ const ScreenLines = 24
 // maxListed is the number of items that are named before the rest are counted.
 const maxListed = 3
 
+// Count returns n followed by noun, in the plural if necessary.
+func Count(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprint(n, " ", noun)
+}
+
 // listSome joins the first few items, and counts the rest.
 func listSome(items []string) string {
 	if more := len(items) - maxListed; more > 1 {

@@ -152,7 +152,7 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 			revision = listed.Lag.AcknowledgedRevision
 		}
 		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, listed.Cluster), listed.Sync.Label(), listed.Health.State,
-			revision, describeAttention(&listed))
+			revision, describeAttention(&listed, s.ClusterGroups))
 		more -= len(response.ExpandClusters([]string{listed.Cluster}, s.ClusterGroups))
 	}
 	if len(rows) < len(s.NeedsAttention) {
@@ -163,13 +163,14 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 	cli.PrintGroupHint(w, s.ClusterGroups)
 }
 
-// describeAttention says why a cluster needs attention.
-func describeAttention(c *response.ListedCluster) string {
+// describeAttention says why a cluster, or a group of clusters, needs attention.
+func describeAttention(c *response.ListedCluster, groups []response.ClusterGroup) string {
 	message := cli.ConditionMessage(c.Sync, c.Health)
 	if c.Problems == 0 {
 		return message
 	}
-	return strings.TrimPrefix(message+"; some intents fail on the cluster: `meshwright doctor CLUSTER` lists the problems", "; ")
+	first := intent.FormatClusters(response.ExpandClusters([]string{c.Cluster}, groups)[0])
+	return strings.TrimPrefix(message+"; some intents fail here: `meshwright doctor "+first+"` lists the problems", "; ")
 }
 
 func writeFailingServices(w io.Writer, all []response.FailingService, f cli.Format) {

@@ -44,7 +44,7 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 		Short: "Delete objects",
 		Long:  deleteLong,
 		Example: "  meshwright delete client catalog/frontend\n" +
-			"  meshwright delete -f intents.yaml --dry-run   # preview what each cluster would lose\n" +
+			"  meshwright delete -f intents.yaml --dry-run   # preview the calls that would end\n" +
 			"  meshwright delete --cascade group prod",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (len(args) == 0) == (len(files.input.Names) == 0) {

@@ -173,7 +173,7 @@ func (e *editor) explain(ctx context.Context, rejection error) (string, error) {
 	if err := e.read(ctx); err != nil {
 		return "", err
 	}
-	change, err := unifiedDiff("before", "now", before, e.current)
+	change, err := cli.UnifiedDiff("before", "now", before, e.current)
 	return "Someone else changed the object. Your version does not include this change:\n" + change, err
 }
 

@@ -3,6 +3,7 @@ package intentcmd
 import (
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -21,15 +22,15 @@ const formatMarkdown cli.Format = "markdown"
 // from the CI job.
 const maxPlanBytes = 60_000
 
-// maxFoldedLines is the length above which the clusters' objects are summarized, so that one long patch doesn't
-// displace the other clusters.
-const maxFoldedLines = 200
+// maxDocumentBytes is the part of maxPlanBytes that is set aside for the documents, so that a long diff displaces no call.
+const maxDocumentBytes = 20_000
 
 // planSection is one section of a plan. Its text is rendered as a code block.
 type planSection struct {
 	title    string
 	language string
 	isFolded bool
+	ownRoom  int // in bytes; 0 if the section shares the rest of the plan with the others
 	text     strings.Builder
 }
 
@@ -46,45 +47,30 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 	warnings := &planSection{title: "Warnings"}
 	calls := &planSection{title: "Calls", language: "diff"}
 	waves := &planSection{title: "Waves", isFolded: true}
-	objects := &planSection{title: "Documents", language: "diff", isFolded: true}
-	clusters := &planSection{title: "Clusters", isFolded: true}
-	if err := printPatch(&objects.text, "stored", "given", p.Documents); err != nil {
-		return err
-	}
+	documents := &planSection{title: "Documents", language: "diff", ownRoom: maxDocumentBytes}
 	addLines(&losses.text, p.NeedsConfirmation)
 	addLines(&warnings.text, warning.Strings(p.Warnings))
 	cli.PrintSteps(&waves.text, p)
 
-	callsOnly := &response.Preview{
-		Objects:       p.Objects,
-		Traffic:       p.Traffic,
-		Drains:        p.Drains,
-		Notes:         p.Notes,
-		ClusterGroups: p.ClusterGroups,
-	}
-	effects, err := formatEffects(callsOnly, cli.ScreenLines)
+	text, err := cli.FormatDocumentChanges(p.Documents, math.MaxInt)
 	if err != nil {
 		return err
 	}
-	for line := range strings.Lines(strings.TrimPrefix(effects, "calls\n")) {
-		calls.text.WriteString(strings.TrimPrefix(line, "  ")) // diff highlighting requires the sign in the first column
+	addUnindented(&documents.text, text)
+	text, isSummary := cli.FormatCalls(p, cli.ScreenLines)
+	addUnindented(&calls.text, strings.TrimPrefix(text, "calls\n"))
+	if isSummary {
+		calls.text.WriteString("This is a summary. To see each call, run `meshwright apply --dry-run -o wide`.\n")
 	}
-	clustersOnly := &response.Preview{Clusters: p.Clusters, ClusterGroups: p.ClusterGroups}
-	if effects, err = formatEffects(clustersOnly, maxFoldedLines); err != nil {
-		return err
-	}
-	clusters.text.WriteString(effects)
-	_, err = io.WriteString(w, formatPlan(summarizePlan(p), losses, warnings, calls, objects, waves, clusters))
+	_, err = io.WriteString(w, formatPlan(summarizePlan(p), losses, warnings, documents, calls, waves))
 	return err
 }
 
-// formatEffects is like [cli.FormatEffects], but a summary says where to find the details.
-func formatEffects(p *response.Preview, maxLines int) (string, error) {
-	text, isSummary, err := cli.FormatEffects(p, maxLines)
-	if isSummary {
-		text += "This is a summary. To see the details, run `meshwright apply --dry-run -o wide`.\n"
+// addUnindented adds the lines of text without their indentation, because diff highlighting requires the sign in the first column.
+func addUnindented(b *strings.Builder, text string) {
+	for line := range strings.Lines(text) {
+		b.WriteString(strings.TrimPrefix(line, "  "))
 	}
-	return text, err
 }
 
 func addLines(b *strings.Builder, lines []string) {
@@ -96,50 +82,39 @@ func addLines(b *strings.Builder, lines []string) {
 // summarizePlan returns a summary with the number of changes. The counts are complete even if sections are
 // truncated.
 func summarizePlan(p *response.Preview) string {
-	objects := len(p.Objects)
-	calls := len(p.Traffic)
-	warnings := len(p.Warnings)
-	losses := len(p.NeedsConfirmation)
-	clusters := map[string]bool{}
-	members := map[string][]string{}
-	for _, g := range p.ClusterGroups {
-		members[g.Name] = g.Clusters
+	summary := cli.CountChanges(p)
+	if p.IsIncomplete() {
+		summary += " **The plan is incomplete**, because the change is too large to compare all calls."
 	}
-	for _, c := range p.Clusters {
-		if members[c.Cluster] == nil {
-			clusters[c.Cluster] = true
-		}
-		for _, name := range members[c.Cluster] {
-			clusters[name] = true
-		}
+	if n := len(p.Warnings); n > 0 {
+		summary += " The plan has " + cli.Count(n, "warning") + "."
 	}
-	summary := fmt.Sprintf("This changes %s, %s and %s.", count(objects, "object"), count(calls, "call"), count(len(clusters), "cluster"))
-	switch {
-	case p.IsIncomplete():
-		summary = fmt.Sprintf("This changes %s. **The plan is incomplete**, because the change is too large to compare all calls and clusters.",
-			count(objects, "object"))
-	case objects+calls+len(clusters) == 0:
-		summary = "Nothing changes."
-	}
-	if warnings > 0 {
-		summary += " It has " + count(warnings, "warning") + "."
-	}
-	if losses > 0 {
-		summary += " **It has effects that require confirmation.**"
+	if len(p.NeedsConfirmation) > 0 {
+		summary += " **Some effects require confirmation.**"
 	}
 	return summary
 }
 
-// formatPlan formats the summary and the non-empty sections. The sections share maxPlanBytes equally, and space
-// that a short section doesn't use goes to the others.
+// formatPlan formats the summary and the non-empty sections. The sections without their own room share the rest of maxPlanBytes
+// equally, and space that a short section doesn't use goes to the others.
 func formatPlan(summary string, sections ...*planSection) string {
-	sections = slices.DeleteFunc(sections, func(s *planSection) bool { return s.text.Len() == 0 })
 	head := "### Meshwright plan\n\n" + summary + "\n"
-	bySize := slices.SortedStableFunc(slices.Values(sections), func(a, b *planSection) int { return a.text.Len() - b.text.Len() })
 	room := maxPlanBytes - len(head)
 	formatted := map[*planSection]string{}
-	for i, s := range bySize {
-		formatted[s] = s.format(room / (len(bySize) - i))
+	var sharing []*planSection
+	for _, s := range sections {
+		room -= s.ownRoom
+		switch {
+		case s.text.Len() == 0:
+		case s.ownRoom > 0:
+			formatted[s] = s.format(s.ownRoom)
+		default:
+			sharing = append(sharing, s)
+		}
+	}
+	slices.SortStableFunc(sharing, func(a, b *planSection) int { return a.text.Len() - b.text.Len() })
+	for i, s := range sharing {
+		formatted[s] = s.format(room / (len(sharing) - i))
 		room -= len(formatted[s])
 	}
 	parts := []string{head}
@@ -175,7 +150,7 @@ func (s *planSection) format(room int) string {
 	body := fence + s.language + "\n" + code.String() + fence + "\n"
 	if leftOut > 0 {
 		body += fmt.Sprintf("\n**%s omitted.** To see more, run `meshwright diff` or `meshwright apply --dry-run -o wide`.\n",
-			count(leftOut, "line"))
+			cli.Count(leftOut, "line"))
 	}
 	if s.isFolded {
 		return "\n<details><summary>" + s.title + "</summary>\n\n" + body + "\n</details>\n"

@@ -87,10 +87,28 @@ func FuzzMarkdownPlan(f *testing.F) {
 func TestMarkdownPlanOfLargeFleet(t *testing.T) {
 	plan, _ := planWith(t, strings.Repeat("ä`", 20), 2000)
 	const cut = "\n\n**N lines omitted.** To see more, run `meshwright diff` or `meshwright apply --dry-run -o wide`.\n"
-	want := "### Meshwright plan\n\nThis changes 2000 objects, 2000 calls and 2000 clusters. It has 1 warning. " +
-		"**It has effects that require confirmation.**\n\n#### Needs confirmation\n\n\n#### Warnings\n\n\n#### Calls\n" + cut +
-		"\n<details><summary>Documents</summary>\n" + cut + "\n</details>\n\n<details><summary>Clusters</summary>\n\n\n</details>\n"
+	want := "### Meshwright plan\n\n2000 documents, 2000 calls and 2000 clusters change. The plan has 1 warning. " +
+		"**Some effects require confirmation.**\n\n#### Needs confirmation\n\n\n#### Warnings\n\n\n#### Documents\n" + cut + "\n#### Calls\n" + cut
 	if got := regexp.MustCompile(`\d+ lines`).ReplaceAllString(outsideCode(t, plan), "N lines"); got != want {
 		t.Errorf("the Markdown is\n%s\nwant\n%s", got, want)
+	}
+}
+
+// TestLongDiffDisplacesNoCall checks that the section of the calls is the same with and without a long diff.
+func TestLongDiffDisplacesNoCall(t *testing.T) {
+	callsOf := func(document string) string {
+		p := &response.Preview{Documents: []response.DocumentChange{{Name: "service a", After: document}}}
+		for i := range 2000 {
+			p.Traffic = append(p.Traffic, response.CallChange{Effect: response.BecomesImpossible, Text: fmt.Sprint("a call to service number ", i)})
+		}
+		var out strings.Builder
+		if err := printPlan(&out, p, nil); err != nil {
+			t.Fatal(err)
+		}
+		_, calls, _ := strings.Cut(out.String(), "#### Calls")
+		return calls
+	}
+	if short, long := callsOf("a: b\n"), callsOf(strings.Repeat("a: long document\n", 4000)); short != long || short == "" {
+		t.Errorf("the calls take %d bytes after a short diff, and %d after a long diff", len(short), len(long))
 	}
 }

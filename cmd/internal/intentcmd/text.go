@@ -9,14 +9,6 @@ import (
 // maxLineBytes is the length at which a report line is truncated.
 const maxLineBytes = 1000
 
-// count returns n followed by noun, which is pluralized unless n is 1.
-func count(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
-}
-
 // cleanLine truncates a long line, and replaces line breaks, invisible characters and bidirectional control
 // characters.
 func cleanLine(line string) string {

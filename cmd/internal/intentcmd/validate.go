@@ -110,12 +110,12 @@ func (r *validationReport) print(w io.Writer, accepted map[warningID]bool, isStr
 	printSorted("accepted", acceptedLines)
 	unchecked := printSorted("not checked", r.unchecked)
 	if errors > 0 {
-		return cli.Usagef("the files have %s", count(errors, "error"))
+		return cli.Usagef("the files have %s", cli.Count(errors, "error"))
 	}
 	verdict := "Validated %s against an empty store: no errors, %s.\n"
 	if unchecked > 0 {
 		verdict = "Partially validated %s: no errors, %s.\n"
 	}
-	_, err := fmt.Fprintf(w, verdict, count(r.objects, "object"), count(warnings, "warning"))
+	_, err := fmt.Fprintf(w, verdict, cli.Count(r.objects, "object"), cli.Count(warnings, "warning"))
 	return err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/secrets"
@@ -252,7 +253,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	}
 	if unanalyzed > 0 {
 		v.unchecked = append(v.unchecked, fmt.Sprintf("the findings of Istio's analyzers on %s; validate fewer files at a time",
-			count(unanalyzed, "cluster")))
+			cli.Count(unanalyzed, "cluster")))
 	}
 
 	for _, w := range warnings {

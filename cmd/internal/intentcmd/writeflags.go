@@ -15,7 +15,7 @@ func addWriteFlags(cmd *cobra.Command, options *client.WriteOptions, format *cli
 	*format = cli.FormatTable
 	cli.AddOutputFlag(cmd, format, "The output format of the changes. A table summarizes long output, and wide prints all of it.",
 		append([]cli.Format{cli.FormatWide}, moreFormats...)...)
-	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Show how each cluster's objects would change, without changing anything.")
+	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Show which documents and calls would change, without changing anything.")
 	addMessageFlag(cmd, &options.Message)
 	cmd.Flags().Func("rollout", "YAML `file` with a strategy for delivering the change in waves. See meshwright rollout --help.",
 		func(name string) error {

@@ -241,7 +241,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Intents{{ with $labels.project }} of project {{ . }}{{ end }} have {{ with $labels.problem }}the problem {{ . }}{{ else }}problems{{ end }}."
-          description: "Run `meshwright status project {{ or $labels.project \"NAME\" }}` to see the intents, their clusters and the fix."
+          description: "Run `meshwright status{{ with $labels.project }} project {{ . }}{{ end }}` to find the affected clusters."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-intent-is-incomplete
       - alert: MeshwrightDNSNotPublished
         expr: sum without (instance, pod, state) (meshwright_dnsupdate_names{state!="published"}) > 0

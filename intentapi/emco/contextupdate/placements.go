@@ -226,18 +226,26 @@ func (app *appContext) checkReachable(st *state.State) error {
 
 	var failures []string
 	for service := range final.List(intent.KindService, group.Path) {
-		for _, clusters := range plan.ClassesOf(final, service, plan.RoutingPart).Partition(final, plan.UnitClusters(final, service)) {
-			for _, p := range plan.BuildParts(final, service, final.Get(clusters[0]), plan.RoutingPart).Problems {
-				if p.Name == warning.ServiceUnreachable {
-					failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", final.DescribeClusters(clusters), document.Name(p.Intent), p.Message))
-				}
-			}
+		if !awaitsMigration(final, service.Path) {
+			failures = append(failures, describeUnreachable(final, service)...)
 		}
 	}
 	if len(failures) > 0 {
 		return incompleteError(group.Path, failures)
 	}
 	return nil
+}
+
+// describeUnreachable returns the reasons why callers can't reach any instance of a service.
+func describeUnreachable(st *state.State, service *intent.Object) (out []string) {
+	for _, clusters := range plan.ClassesOf(st, service, plan.RoutingPart).Partition(st, plan.UnitClusters(st, service)) {
+		for _, p := range plan.BuildParts(st, service, st.Get(clusters[0]), plan.RoutingPart).Problems {
+			if p.Name == warning.ServiceUnreachable {
+				out = append(out, fmt.Sprintf("cluster %s, %s: %s", st.DescribeClusters(clusters), document.Name(p.Intent), p.Message))
+			}
+		}
+	}
+	return out
 }
 
 func incompleteError(group intent.Path, failures []string) error {

@@ -44,15 +44,15 @@ func TestClientRuleWarnings(t *testing.T) {
 		}, []string{
 			"a: this rule allows nothing, because a TCP or TLS service has no methods or paths: set the service's protocol to HTTP if it uses HTTP, specify ports, or remove the limits on methods and paths",
 			"b: every call that this rule allows is denied by rule d",
-			"b: methods and paths have no effect on TCP and TLS ports, so every call is allowed on ports 80",
+			"b: methods and paths have no effect on TCP and TLS ports, so every call is allowed on port 80",
 			"c: this rule allows nothing, because conditions on HTTP requests can't be checked for a TCP or TLS service: remove them from the when field",
 			"d: methods and paths have no effect on TCP and TLS ports, so all of the client's calls to those ports are denied",
 		}},
 		{"users on a TCP port", mixed, map[string]string{
 			"a": rule("ALLOW", "", "", users), "b": rule("ALLOW", `"/b"`, "", `,"ports":[9000]`+users), "c": rule("DENY", "", "", `,"ports":[80]`+users),
 		}, []string{
-			"a: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports 19000",
-			"b: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on ports 19000",
+			"a: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on port 19000",
+			"b: users and request conditions can't be checked on TCP and TLS ports, so this rule allows nothing on port 19000",
 		}},
 		{"claims with dots", http, map[string]string{
 			"a": rule("ALLOW", `"/a"`, "", `,"users":[{"issuer":"i","claims":{"realm_access.roles":["x"]}}]`),

@@ -3,7 +3,6 @@ package lint
 import (
 	"net/netip"
 	"reflect"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -43,8 +42,8 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 			wantsPlaintext := spec.EffectiveTLSMode() == v1.TLSDisable && !spec.IsExposed()
 			if wantsPlaintext && theirs.EffectiveTLSMode() == v1.TLSIstioMutual && len(shared) > 0 {
 				out = append(out, plan.NewProblem(warning.TLSModeOverridden, service.Path,
-					"tlsMode %s has no effect on ports %s: %s describes the same service and requires mutual TLS there",
-					v1.TLSDisable, strings.Join(shared, ", "), other.Path))
+					"tlsMode %s has no effect on %s: %s describes the same service and requires mutual TLS there",
+					v1.TLSDisable, plan.NamePorts(shared), other.Path))
 			}
 			continue
 		}
@@ -60,12 +59,12 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		}
 		if limits {
 			out = append(out, plan.NewProblem(warning.PodPortShared, service.Path,
-				"%s selects the same pods (namespace and labels) and shares ports %s: on these ports, a client of either service can call both, and a deny rule of either service applies to both",
-				other.Path, strings.Join(shared, ", ")))
+				"%s selects the same pods (namespace and labels) and shares %s: there, a client of either service can call both, and a deny rule of either service applies to both",
+				other.Path, plan.NamePorts(shared)))
 		} else {
 			out = append(out, plan.NewProblem(warning.PodPortRestricted, service.Path,
-				"%s selects the same pods (namespace and labels), shares ports %s, and restricts its callers: on these ports, the restriction applies to this service too",
-				other.Path, strings.Join(shared, ", ")))
+				"%s selects the same pods (namespace and labels), shares %s, and restricts its callers: there, the restriction applies to this service too",
+				other.Path, plan.NamePorts(shared)))
 		}
 	}
 	return out

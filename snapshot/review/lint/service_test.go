@@ -33,9 +33,9 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 		return out
 	}
 	const same = " selects the same pods (namespace and labels)"
-	limited := []string{plan.ShortName(a, b) + same + ", shares ports 8080, and restricts its callers: on these ports, the restriction applies to this service too"}
+	limited := []string{plan.ShortName(a, b) + same + ", shares port 8080, and restricts its callers: there, the restriction applies to this service too"}
 	both := func(p, about intent.Path) []string {
-		return []string{plan.ShortName(p, about) + same + " and shares ports 8080: on these ports, a client of either service can call both, and a deny rule of either service applies to both"}
+		return []string{plan.ShortName(p, about) + same + " and shares port 8080: there, a client of either service can call both, and a deny rule of either service applies to both"}
 	}
 	for _, step := range []struct {
 		change       func()

@@ -3,7 +3,6 @@ package lint
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -22,8 +21,8 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 	}
 	warnOfAssumption := func(p intent.Path, ports []string) {
 		out = append(out, plan.NewProblem(warning.TargetPortUnknown, p,
-			"calls to ports %s are refused if the Kubernetes Service maps them to different pod ports: specify targetPort for each port",
-			strings.Join(ports, ", ")))
+			"calls to %s are refused if the Kubernetes Service has a different targetPort: specify targetPort for each port",
+			plan.NamePorts(ports)))
 	}
 	if admitsByPort(st, service) {
 		warnOfAssumption(service.Path, unknown)
@@ -36,8 +35,8 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		if rule.Action == v1.Deny {
 			if ports := plan.OverdeniedPorts(spec, rule); len(ports) > 0 {
 				out = append(out, plan.NewProblem(warning.DenyRuleWidened, o.Path,
-					"this deny rule also applies to ports %s, because the Kubernetes Service's target ports are unknown: specify targetPort for each port",
-					strings.Join(ports, ", ")))
+					"this deny rule also applies to %s, because the Kubernetes Service's target ports are unknown: specify targetPort for each port",
+					plan.NamePorts(ports)))
 			}
 			continue
 		}

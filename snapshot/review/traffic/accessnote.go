@@ -94,32 +94,39 @@ func (c *comparison) peerNotes(before, after *intent.Object) []string {
 	return []string{subject + " can no longer call each other as peers"}
 }
 
-// clientPortNotes reports that a service's clients gain or lose access to pod ports that the service doesn't
-// list.
-func (c *comparison) clientPortNotes(before, after *intent.Object) []string {
-	wasOpen := before != nil && admitsToAllPorts(c.before.state, before)
-	isOpen := admitsToAllPorts(c.after.state, after)
-	subject := "the clients of " + c.after.state.Host(after)
-	switch {
-	case isOpen && !wasOpen:
-		return []string{subject + " can call all ports of its pods: to restrict the clients to the listed ports, specify targetPort for each port"}
-	case wasOpen && plan.HasKnownPodPorts(after.ServiceSpec()):
-		return []string{subject + " can no longer call the unlisted ports of its pods"}
+// clientPortNotes reports that a service's clients or ingress gateways gain or lose access to pod ports that the service
+// doesn't list.
+func (c *comparison) clientPortNotes(before, after *intent.Object) (out []string) {
+	var old []string
+	if before != nil {
+		old = admittedToAllPorts(c.before.state, before)
 	}
-	return nil
+	host := c.after.state.Host(after)
+	for _, callers := range admittedToAllPorts(c.after.state, after) {
+		if !slices.Contains(old, callers) {
+			out = append(out, callers+" "+host+" can call all ports of its pods: to restrict them to the listed ports, specify targetPort for each port")
+		}
+	}
+	if plan.HasKnownPodPorts(after.ServiceSpec()) {
+		for _, callers := range old {
+			out = append(out, callers+" "+host+" can no longer call the unlisted ports of its pods")
+		}
+	}
+	return out
 }
 
-// admitsToAllPorts reports whether a client can call every port of a service's pods, because a targetPort is missing.
-func admitsToAllPorts(st *state.State, service *intent.Object) bool {
+// admittedToAllPorts returns the callers that can call every port of a service's pods, because a targetPort is missing.
+// Each is described by the words that precede the service's name.
+func admittedToAllPorts(st *state.State, service *intent.Object) (callers []string) {
 	if spec := service.ServiceSpec(); !spec.HasSidecar() || plan.HasKnownPodPorts(spec) {
-		return false
+		return nil
 	}
 	clusters := st.ServerClusters(service)
 	for other := range st.ServicesWithSamePods(service) { // services that share pods are limited to their own ports
 		clusters = withoutClusters(clusters, st.ServerClusters(other))
 	}
 	if len(clusters) == 0 {
-		return false
+		return nil
 	}
 
 	hasNoPorts := func(rule plan.ClientRule) bool { return len(rule.Spec.Ports) == 0 }
@@ -128,10 +135,13 @@ func admitsToAllPorts(st *state.State, service *intent.Object) bool {
 		allow, _ := client.SplitByAction()
 		isUnlimited := !st.RestrictsClient(o) || slices.ContainsFunc(allow, hasNoPorts)
 		if isUnlimited && !plan.IsIngressClient(st, o) {
-			return true
+			callers = []string{"the clients of"}
 		}
 	}
-	return false
+	if service.ServiceSpec().IsExposed() {
+		callers = append(callers, "the ingress gateways that expose")
+	}
+	return callers
 }
 
 // sharedAccountNotes names the apps whose access to a service begins or changes because they share a service account.

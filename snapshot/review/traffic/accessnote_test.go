@@ -154,7 +154,7 @@ func TestClientsGetListedPorts(t *testing.T) {
 	expectPorts("client", 8080)
 	expectPorts("db", 8080, 9090)
 
-	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can call all ports of its pods: to restrict the clients to the listed ports, specify targetPort for each port"},
+	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can call all ports of its pods: to restrict them to the listed ports, specify targetPort for each port"},
 		serviceOp(t, func(s *v1.ServiceSpec) { s.Ports[0].TargetPort = 0 }))
 	expectPorts("client", 8080, 9090)
 
@@ -373,4 +373,18 @@ func TestGatewayClient(t *testing.T) {
 func TestExposureNote(t *testing.T) {
 	expectAccessNotes(t, storeWithAccounts(t), []string{"the ingress gateways publish all paths of svc0.shop.mesh.internal as shop.example, whatever the app's own gateway routes allow"},
 		serviceOp(t, func(s *v1.ServiceSpec) { s.Expose = &v1.Expose{Hosts: []string{"shop.example"}} }))
+}
+
+// TestGatewayPortNote checks that a plan says when the ingress gateways gain or lose the unlisted ports of an exposed service.
+func TestGatewayPortNote(t *testing.T) {
+	m := fleettest.NewMemoryStore()
+	site := func(targetPort any) []intent.Op {
+		edit := map[string]any{"site.clients": nil, "site.callsBetweenReplicas": "deny", "site.targetPort": targetPort}
+		return fleetOps(t, m, editedFleet(t, edit))
+	}
+	m.MustApply(t, site(8080)...)
+
+	const gateways = "the ingress gateways that expose site.shop.mesh.internal "
+	expectAccessNotes(t, m, []string{gateways + "can call all ports of its pods: to restrict them to the listed ports, specify targetPort for each port"}, site(nil)...)
+	expectAccessNotes(t, m, []string{gateways + "can no longer call the unlisted ports of its pods"}, site(8080)...)
 }

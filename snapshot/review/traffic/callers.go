@@ -162,8 +162,7 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 		in.describeApp(&s)
 		e, intended := in.explain(&s)
 
-		isRefusedOrPending := e.Verdict == response.VerdictRefused || e.Cause == response.CauseNotAcknowledged
-		isRefused := intended.result.Verdict == response.VerdictRefused && isRefusedOrPending
+		isRefused := intended.result.Verdict == response.VerdictRefused && isRefusedOrPending(e)
 		if isRefused && !c.isDeclared && in.Examine != nil { // an app that is refused only because of a fault may call again soon
 			withoutFacts := &trace{callQuery: in, subject: &s, assumed: in.latest, skipsFacts: true}
 			isRefused = withoutFacts.run().result.Verdict == response.VerdictRefused
@@ -174,6 +173,18 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 	}
 	rows.add(rowKey{actual: tooManyClusters}, rest)
 	out.Callers = append(out.Callers, rows.list(service.known, &out.ClusterGroups, c.app.fullName(), service.port.Port)...)
+}
+
+// isRefusedOrPending reports whether each destination of a call refuses it, or has never acknowledged a configuration.
+func isRefusedOrPending(e *response.Explanation) bool {
+	stops := func(o response.Outcome) bool {
+		return o.Verdict == response.VerdictRefused || o.Cause == response.CauseNotAcknowledged
+	}
+	mayPass := func(d response.Destination) bool {
+		return !slices.ContainsFunc(d.Hops, func(h response.Hop) bool { return stops(h.Outcome) })
+	}
+	hasAllDestinations := len(e.Destinations) > 0 && e.Omitted == 0
+	return stops(e.Outcome) || (hasAllDestinations && !slices.ContainsFunc(e.Destinations, mayPass))
 }
 
 // callerRows groups the clusters of one app by the outcome of its call. The zero value is ready to use.

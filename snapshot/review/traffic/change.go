@@ -7,10 +7,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
 // callChanges returns the changes to calls. It returns [ErrTooLarge] or ctx's error on failure.
@@ -31,10 +34,9 @@ func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, er
 		identities[key.withoutIdentity()]++
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(all), callKey.compare) {
-		for _, change := range compareCall(key, before, after, c.groups) {
+		for _, change := range c.compareCall(key) {
 			change.Clusters = c.groups.ofClasses(change.Clusters)
-			change.Text = describeChange(&change,
-				callerTitle(&change.From, change.Identity, identities[key.withoutIdentity()] > 1), c.groups.groups)
+			describeChange(&change, callerTitle(&change.From, change.Identity, identities[key.withoutIdentity()] > 1), c.groups.groups)
 			if len(change.NotEvaluated) > 0 {
 				change.Effect = response.NotEvaluated
 			}
@@ -91,11 +93,14 @@ func (k callKey) withoutIdentity() callKey {
 
 // compareCall compares one call before and after the change, from every cluster. The returned changes have no
 // Text yet, and list only representative clusters.
-func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups) []response.CallChange {
+func (c *comparison) compareCall(key callKey) []response.CallChange {
+	before, after := c.before, c.after
+	call := callVersions{comparison: c, key: key, old: before.calls[key], next: after.calls[key]}
+	intentFields := sync.OnceValue(call.changedIntentFields)
 	var out []response.CallChange
 	type changeKey struct {
-		effect                    response.CallEffect
-		now, before, notEvaluated string // joined sentences
+		effect                            response.CallEffect
+		fields, now, before, notEvaluated string // joined sentences
 	}
 	indexes := map[changeKey]int{} // each change's index in out
 	from := nodeOf(key.from, after, before)
@@ -118,8 +123,13 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 			current.Problems = []string{onlyClients}
 		}
 
-		v := viewpoint{groups, cluster}
+		v := viewpoint{c.groups, cluster}
 		change, differs := compareWays(previous, current, v)
+		if isListed && mayBePossible(&previous) && mayBePossible(&current) && change.Effect == response.CallsDiffer {
+			change.Fields = sorted.Unique(
+				slices.Concat(intentFields(), call.changedRouteFields(&previous, &current), call.changedClusterFields(&current, v)))
+			differs = differs || len(change.Fields) > 0
+		}
 		if !isListed && current.Possible && from.Kind == response.NodeApp {
 			change.Effect = response.StaysPossible
 			change.Now = summarize(&current, v)
@@ -136,6 +146,7 @@ func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups
 
 		id := changeKey{
 			effect:       change.Effect,
+			fields:       strings.Join(change.Fields, "\x00"),
 			now:          strings.Join(change.Now, "\x00"),
 			before:       strings.Join(change.Before, "\x00"),
 			notEvaluated: strings.Join(unevaluatedWords(current.NotEvaluated), "\x00"),
@@ -189,7 +200,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 
 	spec, isService := service.Spec.(*v1.ServiceSpec)
 	if !isService {
-		return rejection("the app is no longer declared as a client")
+		return rejection("the external service no longer has this app, host and port")
 	}
 	i := slices.IndexFunc(spec.AllPorts(), func(p v1.ServicePort) bool { return p.Port == key.port })
 	if key.identity != "" && record != nil && i >= 0 {
@@ -215,15 +226,45 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	}
 	switch {
 	case from.Kind == response.NodeApp:
-		return rejection("the app is no longer declared as a client")
+		return rejection(explainUnlistedClient(key, before, after))
 	case key.identity != "" && !intent.RestrictsCallers(service):
 		return rejection("no client on that cluster calls the service by this name any longer")
 	case key.identity == "" && hasServiceLeft():
 		return rejection(serviceHasLeft)
+	case from.Kind == response.NodeOutside && spec.IsExposed() && spec.PathPrefix() != key.paths:
+		return rejection("the service now has another path prefix")
 	case !isUndeclared(&from) || i < 0 || !intent.RestrictsCallers(service):
 		return rejection("this name and port are no longer offered to these callers")
 	}
 	return rejection(onlyClients)
+}
+
+// explainUnlistedClient says why an app that has not left its cluster no longer makes a call to a service that still exists.
+func explainUnlistedClient(key callKey, before, after *graphBuilder) string {
+	from := before.nodes[key.from]
+	old := before.calls[key].unit
+	service := after.state.Get(before.calls[key].intent)
+	spec := service.ServiceSpec()
+	clients := after.state.ClientsOfApp(service.Path, state.App{Group: from.Group, Name: from.Name})
+	hasIdentity := func(client *intent.Object) bool {
+		return slices.ContainsFunc(after.newServiceCalls(service).callersOf(client), func(from caller) bool {
+			return identity{namespace: from.Namespace, account: from.account}.String() == key.identity
+		})
+	}
+
+	switch {
+	case len(clients) == 0:
+		return "the app is no longer declared as a client"
+	case !slices.ContainsFunc(spec.Ports, func(p v1.ServicePort) bool { return p.Port == key.port }):
+		return "the service no longer has this port"
+	case before.state.Host(old) != after.state.Host(service), old.ServiceSpec().IsInMesh() != spec.IsInMesh():
+		return "the service no longer has this name"
+	case spec.App != old.ServiceSpec().App:
+		return "the service now belongs to app " + spec.App
+	case key.identity != "" && !slices.ContainsFunc(clients, hasIdentity):
+		return "the client no longer has this identity"
+	}
+	return "the intents no longer declare this call"
 }
 
 func (s *graphBuilder) waysOf(key callKey) map[string]response.Way {
@@ -247,7 +288,6 @@ func nodeOf(id string, graphBuilders ...*graphBuilder) response.TrafficNode {
 func compareWays(before, after response.Way, v viewpoint) (c response.CallChange, differs bool) {
 	c = response.CallChange{
 		Clusters: []string{},
-		Aspects:  []response.Aspect{},
 		Now:      []string{},
 		Before:   []string{},
 		Effect:   response.CallsDiffer,
@@ -271,19 +311,14 @@ func compareWays(before, after response.Way, v viewpoint) (c response.CallChange
 
 	old := listFacts(&before, v)
 	now := listFacts(&after, v)
-	only := func(facts, others []routeFact) []string {
-		texts := []string{}
-		for _, f := range missingFacts(facts, others, v) {
-			texts = append(texts, f.text)
-			if !slices.Contains(c.Aspects, f.aspect) {
-				c.Aspects = append(c.Aspects, f.aspect)
-			}
-		}
-		return texts
+	if delivers(before) && !delivers(after) {
+		c.Effect = response.BecomesImpossible
+		c.Before = missingFacts(now, old, v) // the fault, and any change of access that it would hide
+		c.IsStillAdmitted = true
+		return c, true
 	}
-	c.Now = only(now, old)
-	c.Before = only(old, now)
-	slices.Sort(c.Aspects)
+	c.Now = missingFacts(now, old, v)
+	c.Before = missingFacts(old, now, v)
 	if isNowEvaluated {
 		c.Before = append(c.Before, unevaluatedWords(before.NotEvaluated)...)
 	}
@@ -299,42 +334,39 @@ func compareWays(before, after response.Way, v viewpoint) (c response.CallChange
 	return c, true
 }
 
-// describeChange returns a sentence that describes c for caller.
-func describeChange(c *response.CallChange, caller string, groups []response.ClusterGroup) string {
+// describeChange sets c.Text to a sentence that describes c for the callers that are named title, and sets c.Caller.
+func describeChange(c *response.CallChange, title string, groups []response.ClusterGroup) {
 	service := c.Host + ":" + strconv.Itoa(c.Port)
+	caller := title
+	c.Caller = title
 	if len(c.Clusters) > 0 && c.Clusters[0] != "" {
 		caller += " on " + listClusters(groups, c.Clusters)
+		c.Caller += " (" + listClusters(groups, c.Clusters) + ")"
 	}
-	text := ""
-	if len(c.NotEvaluated) > 0 {
-		var reasons []string
-		for _, u := range c.NotEvaluated {
-			reasons = append(reasons, u.Text)
-		}
-		text = "calls from " + caller + " to " + service + " are not evaluated: " + strings.Join(reasons, "; ")
-		if len(c.Now)+len(c.Before) == 0 {
-			return text
-		}
-		text += ". Apart from that, "
+
+	switch {
+	case c.Effect == response.BecomesPossible:
+		c.Text = caller + " can now call " + service + ": " + strings.Join(c.Now, "; ")
+	case c.Effect == response.StaysPossible:
+		c.Text = caller + " can still call " + service + ": " + strings.Join(c.Now, "; ")
+	case c.Effect == response.BecomesImpossible && c.IsStillAdmitted:
+		c.Text = caller + " loses its route to " + service + ": " + strings.Join(c.Before, "; ")
+	case c.Effect == response.BecomesImpossible:
+		c.Text = caller + " can no longer call " + service + ": " + strings.Join(c.Before, "; ")
+	case c.Difference() != "":
+		c.Text = c.Caller + " -> " + service + c.Difference()
 	}
-	text += caller
-	switch c.Effect {
-	case response.BecomesPossible:
-		return text + " can now call " + service + ": " + strings.Join(c.Now, "; ")
-	case response.StaysPossible:
-		return text + " can still call " + service + ": " + strings.Join(c.Now, "; ")
-	case response.BecomesImpossible:
-		if c.IsStillAdmitted {
-			return text + " loses its route to " + service + ": " + strings.Join(c.Before, "; ")
-		}
-		return text + " can no longer call " + service + ": " + strings.Join(c.Before, "; ")
+	if len(c.NotEvaluated) == 0 {
+		return
 	}
-	text += " calls " + service + " differently."
-	if len(c.Now) > 0 {
-		text += " Now: " + strings.Join(c.Now, "; ") + "."
+
+	var reasons []string
+	for _, u := range c.NotEvaluated {
+		reasons = append(reasons, u.Text)
 	}
-	if len(c.Before) > 0 {
-		text += " Before: " + strings.Join(c.Before, "; ") + "."
+	doubt := "calls from " + caller + " to " + service + " are not evaluated: " + strings.Join(reasons, "; ")
+	if c.Text != "" {
+		doubt += ". Apart from that, "
 	}
-	return text
+	c.Text = doubt + c.Text
 }

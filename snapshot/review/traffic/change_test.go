@@ -28,22 +28,23 @@ func TestCompare(t *testing.T) {
 		want []string
 	}{
 		{"another method", []intent.Op{fleettest.PutOp(t, in+"/clients/c/rules/ap", fleettest.ClientRuleSpec("POST"))}, []string{
-			"p/g0/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: POST / is allowed. Before: GET / is allowed.",
+			"p/g0/client (c1) -> svc0.shop.mesh.internal:8080. Now: POST / is allowed. Before: GET / is allowed",
 		}},
 		{"a comment", []intent.Op{fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec(), "why", "because")}, nil},
 		{"another server cluster", []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), place([]int{0, 2}, []int{1, 3}))}, []string{
-			"p/g0/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to c2 (among others).",
+			"p/g0/client (c1) -> svc0.shop.mesh.internal:8080. Now: goes to c2 (among others)",
 			"p/g0/client on c3 can now call svc0.shop.mesh.internal:8080: POST / is allowed; goes to c0 and c2; uses mutual TLS; passes through an east-west gateway",
 		}},
 		{"a server next to a client", []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), place([]int{0, 1}, []int{1, 3}))}, []string{
-			"p/g0/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to its own cluster. Before: goes to c0; goes to c2; passes through an east-west gateway.",
-			"p/g0/client on c3 calls svc0.shop.mesh.internal:8080 differently. Now: goes to c1 (among others). Before: goes to c2 (among others).",
+			"p/g0/client (c1) -> svc0.shop.mesh.internal:8080. Now: goes to its own cluster. Before: goes to c0; goes to c2",
+			"p/g0/client (c3) -> svc0.shop.mesh.internal:8080. Now: goes to c1 (among others). Before: goes to c2 (among others)",
 		}},
 		{"a wider scope", []intent.Op{fleettest.PutOp(t, in, wide)}, []string{
-			"p/g0/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: fails over to c0; passes through an east-west gateway.",
+			"p/g0/client (c1) -> svc0.shop.mesh.internal:8080: scope. Now: fails over to c0",
+			"p/g0/client (c3) -> svc0.shop.mesh.internal:8080: scope",
 		}},
 		{"everybody may call", []intent.Op{fleettest.PutOp(t, in, open)}, []string{
-			"p/g0/client on c1 and c3 calls svc0.shop.mesh.internal:8080 differently. Now: all calls are allowed. Before: POST / is allowed.",
+			"p/g0/client (c1 and c3) -> svc0.shop.mesh.internal:8080: authorization. Now: all calls are allowed. Before: POST / is allowed",
 			"any app in namespace shop on c3 can now call svc0.shop.mesh.internal:8080: all calls are allowed; goes to c0 and c1; uses mutual TLS; passes through an east-west gateway",
 			"any app on c0 and c1 can now call svc0.shop.svc.cluster.local:8080: all calls are allowed; goes to its own cluster; uses mutual TLS",
 		}},
@@ -92,14 +93,14 @@ func TestCompareIdentities(t *testing.T) {
 		{"another account of the app", fleettest.PutOp(t, in+"/clients/report", report), []string{"p/g0/client as shop/report on c1 can now call" + service + way}},
 		{"another app with the same account and label", fleettest.PutOp(t, in+"/clients/twin", twin), []string{"p/g0/twin as shop/client on c1 can now call" + service + way}},
 		{"a rule for one of them", fleettest.PutOp(t, in+"/routes/r", redirect), []string{
-			"p/g0/client as shop/client on c1 calls" + service + " differently. Now: PUT is redirected.",
-			"p/g0/twin as shop/client on c1 calls" + service + " differently. Now: PUT is redirected.",
+			"p/g0/client as shop/client (c1) ->" + service + ": routes.r. Now: PUT is redirected",
+			"p/g0/twin as shop/client (c1) ->" + service + ": routes.r. Now: PUT is redirected",
 		}},
 		{"one of them goes", fleettest.RemoveOp(in + "/clients/twin"), []string{
 			"p/g0/twin as shop/client on c1 can still call" + service + strings.Replace(way, "; ", "; PUT is redirected; ", 1),
 		}},
 		{"the other account goes", fleettest.RemoveOp(in + "/clients/report"), []string{
-			"p/g0/client as shop/report on c1 can no longer call" + service + ": the app is no longer declared as a client",
+			"p/g0/client as shop/report on c1 can no longer call" + service + ": the client no longer has this identity",
 		}},
 	} {
 		old, next, changes := store.MustChange(t, step.op)
@@ -120,7 +121,7 @@ func TestCompareIdentities(t *testing.T) {
 func TestCompareMoveToAnotherGroup(t *testing.T) {
 	for method, want := range map[string][]string{
 		"GET":  nil,
-		"POST": {"p/g1/client on c1 calls svc0.shop.mesh.internal:8080 differently. Now: POST / is allowed. Before: GET / is allowed."},
+		"POST": {"p/g1/client (c1) -> svc0.shop.mesh.internal:8080. Now: POST / is allowed. Before: GET / is allowed"},
 	} {
 		store, moved := fleettest.Fleet(t, 2), fleettest.ServicePath(1, 0)
 		store.MustApply(t, fleettest.GroupOps(t, 1, fleettest.GroupSpec("shop", 0, 1))...)

@@ -30,7 +30,8 @@ type callClassifier struct {
 	classes []plan.ClassFunc // one per State
 	canSee  func(cluster intent.Path, intents ...intent.Path) bool
 
-	hasSameKeys bool // both States have the same clusters, and select them in the same way
+	hasSameKeys    bool                    // both States have the same clusters, and select them in the same way
+	changedRecords map[string]recordChange // by the cluster's name
 
 	ids       map[classKey]int
 	known     map[intent.Path]int
@@ -48,6 +49,7 @@ type classKey struct {
 	before, after           clusterKey // after is zero unless there are two States, whose keys may differ
 	isVisible, isAllVisible bool       // to the reader
 	keepsDomain             bool
+	changedFields           string // of the record
 }
 
 // clusterKey holds the fields that affect a cluster's traffic. It is zero for a cluster that is not in the
@@ -114,6 +116,9 @@ func (l *callClassifier) classOf(cluster intent.Path) int {
 		key.after, domainAfter = l.keyInState(1, cluster)
 	}
 	key.keepsDomain = domainBefore == domainAfter
+	if len(l.changedRecords) > 0 {
+		key.changedFields = l.changedRecords[cluster.ClusterName()].key()
+	}
 
 	id, isKnown := l.ids[key]
 	if !isKnown {

@@ -28,8 +28,8 @@ func AddEffects(
 	return newComparison(newFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups).addTo(ctx, p)
 }
 
-// Compare returns the calls that become possible or impossible between old and next, or that are routed or
-// secured differently. Its cost is proportional to the affected units. It returns [ErrTooLarge] or ctx's error
+// Compare returns the calls that become possible or impossible between old and next, or that have a changed
+// field on their path. Its cost is proportional to the affected units. It returns [ErrTooLarge] or ctx's error
 // on failure.
 func Compare(
 	ctx context.Context,
@@ -76,6 +76,7 @@ func newComparisonWith(f *fleet, changes []state.Change, known []response.Cluste
 		groups:         newClusterGroups(f, known),
 		otherListeners: map[podsKey]bool{},
 	}
+	f.changedRecords = changedRecordsOf(changes)
 	f.hasSameKeys = !slices.ContainsFunc(changes, mayChangeKeys)
 	var records []intent.Path
 	for _, change := range changes {

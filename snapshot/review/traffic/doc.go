@@ -12,7 +12,7 @@
 //
 //	class.go          groups equivalent clusters; fleet.go picks a representative of each class
 //	graphbuilder.go   collects calls; servicecalls.go collects the calls to one service,
-//	                  and undeclaredcalls.go those from workloads that are not its clients
+//	                  and undeclaredcalls.go those from workloads that are not its clients; abort.go finds injected faults
 //	graph.go          selects the requested calls, and merges their equal ways; graphsize.go only counts them
 //	rawobject.go      finds raw objects and the pods that they select
 //	access.go         computes the verdict of a service's pods; evaluation.go evaluates AuthorizationPolicies,
@@ -20,7 +20,8 @@
 //	enforcement.go    finds callers that have no route but whose identity is admitted
 //	unevaluated.go    finds raw objects that route calls or extend proxies
 //	comparison.go     finds the units and clusters that a write affects; change.go computes the effect on
-//	                  calls, drain.go on open connections, and note.go and accessnote.go the other effects
+//	                  calls, with the fields that changedfield.go finds on their paths, drain.go on open connections,
+//	                  and note.go and accessnote.go the other effects
 //	loss.go           reports the protection that a write removes from pods; policydiff.go finds the pods,
 //	                  and protection.go compares their policies; lostcall.go finds the calls that a write breaks,
 //	                  and move.go those that a service loses by moving to another group

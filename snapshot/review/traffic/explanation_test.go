@@ -157,7 +157,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 				for _, c := range changes {
 					// An audit refuses nothing, so the end of an audit is not a lost call.
 					lost := slices.DeleteFunc(slices.Clone(c.Before), func(fact string) bool { return strings.HasPrefix(fact, "the audit would refuse") })
-					losesAccess := slices.Contains(c.Aspects, response.AspectAccess) && len(c.Now) == 0 && len(lost) > 0
+					losesAccess := len(c.Now) == 0 && slices.ContainsFunc(lost, func(fact string) bool { return strings.Contains(fact, " allowed") })
 					if c.Effect == response.BecomesImpossible || c.Effect == response.CallsDiffer && c.From.Name != p.App && losesAccess {
 						t.Errorf("%s: with the suggestion for %+v, %s", name, q, c.Text)
 					}

@@ -288,7 +288,7 @@ func expandWay(w response.Way, caller string, groups []response.ClusterGroup) re
 func expandEffects(p *response.Preview) (out []string) {
 	for _, c := range p.Traffic {
 		for _, caller := range response.ExpandClusters(c.Clusters, p.ClusterGroups) {
-			out = append(out, fmt.Sprintln(caller, c.From.ID, c.Identity, c.Host, c.Port, c.Effect, c.Aspects))
+			out = append(out, fmt.Sprintln(caller, c.From.ID, c.Identity, c.Host, c.Port, c.Effect, len(c.Fields), len(c.Now) > 0, len(c.Before) > 0))
 		}
 	}
 	for _, d := range p.Drains {

@@ -26,6 +26,7 @@ func fullComparison(e fleettest.Edit) *comparison {
 	c := newComparison(newFleet(nil, e.Old, e.New), nil, nil)
 	c.changes = e.Changes
 	c.fleet.hasSameKeys = false
+	c.fleet.changedRecords = changedRecordsOf(e.Changes)
 	for _, st := range c.fleet.states {
 		for _, kind := range plan.UnitKinds {
 			for unit := range st.List(kind, "") {

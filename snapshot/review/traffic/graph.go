@@ -28,6 +28,7 @@ type callKey struct {
 // callWays holds a call's ways: for each calling cluster, how the call is routed, secured and authorized.
 type callWays struct {
 	intent   intent.Path
+	unit     *intent.Object // in the graph's own State, even if intent has moved
 	protocol v1.Protocol
 	caller   caller                  // if the key has an identity
 	ways     map[string]response.Way // keyed by the representative of the caller's cluster, or "" if the caller doesn't run on a cluster

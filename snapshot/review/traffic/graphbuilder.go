@@ -111,7 +111,7 @@ func (s *graphBuilder) otherNode(kind response.NodeKind, name string) string {
 func (s *graphBuilder) add(key callKey, of intent.Path, protocol v1.Protocol, cluster intent.Path, way response.Way) {
 	call := s.calls[key]
 	if call == nil {
-		call = &callWays{intent: of, protocol: protocol, ways: map[string]response.Way{}}
+		call = &callWays{intent: of, unit: s.state.Get(of), protocol: protocol, ways: map[string]response.Way{}}
 		s.calls[key] = call
 	}
 	if known, exists := call.ways[cluster.ClusterName()]; !exists || (!known.Possible && way.Possible) {

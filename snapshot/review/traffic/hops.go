@@ -337,7 +337,7 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 		a := spec.Fault.Abort
 		aborted = unknown(response.CauseAborted, route.Rule, t.editFix("Remove the fault", route.Rule),
 			"%s aborts %v%% of the calls with status %d", rule, a.Percent, a.Status)
-		if a.Percent >= 100 {
+		if alwaysAborts(route) {
 			aborted.Verdict = response.VerdictRefused
 			return []response.Hop{end(aborted)}
 		}

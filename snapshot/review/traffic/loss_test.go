@@ -492,3 +492,28 @@ func defensesOfPods(objects []object, root, namespace, app string) (out []string
 	}
 	return out
 }
+
+// TestGatewayAccountDropped checks that a confirmation is needed if a gateway's whole namespace gains access to an exposed service.
+func TestGatewayAccountDropped(t *testing.T) {
+	const dropped = "dc.gateways.1.serviceAccount: null"
+	for name, test := range map[string]struct {
+		given, set string
+		want       []string
+	}{
+		"the account is dropped": {
+			set:  dropped,
+			want: []string{"on dc: every workload in namespace istio-system could impersonate the ingress gateway and call the pods with app=site in shop"},
+		},
+		"the account is added":    {given: dropped, set: "dc.gateways.1.serviceAccount: ingress"},
+		"the account changes":     {set: "dc.gateways.1.serviceAccount: other"},
+		"the service is open":     {given: "site.authorization: open", set: dropped},
+		"nothing is exposed":      {given: "site.expose: null", set: dropped},
+		"a first gateway arrives": {given: "dc.gateways.1.role: egress, " + dropped, set: "dc.gateways.1.role: ingress"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if diff := cmp.Diff(test.want, lossesOf(t, test.given, test.set)); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}

@@ -113,7 +113,7 @@ func (c *comparison) evaluateCallsAtRisk(ctx context.Context) (tooLarge sets.Set
 
 	tooLarge = c.after.addCallsTo(ctx, c.units, existing)
 	for key, call := range c.after.calls {
-		fails := slices.ContainsFunc(slices.Collect(maps.Values(call.ways)), func(way response.Way) bool { return !way.Possible })
+		fails := slices.ContainsFunc(slices.Collect(maps.Values(call.ways)), func(way response.Way) bool { return !delivers(way) })
 		if fails && isFromMesh(c.after.nodes[key.from]) {
 			atRisk.Insert(c.after.nodes[key.to].Name)
 		}
@@ -172,7 +172,7 @@ func (c *comparison) lostCalls(tooLarge sets.Set[intent.Path], canRead func(inte
 		call := c.before.calls[key]
 		for _, cluster := range sortedKeys(call.ways) {
 			way := call.ways[cluster]
-			if cluster == "" || !way.Possible || tooLarge.Has(call.intent) {
+			if cluster == "" || !delivers(way) || tooLarge.Has(call.intent) {
 				continue
 			}
 			lost, isLost := c.lostCall(key, c.successorsOf(key, byEdge[edge{key.from, key.to}], cluster), cluster, canRead)
@@ -233,9 +233,9 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 		}, true
 	}
 
-	isPossible := func(k callKey) bool { return c.after.waysOf(k)[cluster].Possible }
+	isDelivered := func(k callKey) bool { return delivers(c.after.waysOf(k)[cluster]) }
 	isStillDeclared := len(successors) > 0
-	if !isFromMesh(from) || !isStillDeclared || slices.ContainsFunc(successors, isPossible) {
+	if !isStillDeclared || slices.ContainsFunc(successors, isDelivered) {
 		return LostCall{}, false
 	}
 
@@ -244,6 +244,10 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 	unit := next.Get(call.intent)
 	reasons := way.Problems
 	switch {
+	case way.AbortedBy != "" && !isUndeclared(&from):
+		reasons = abortWords(&way)
+	case !isFromMesh(from):
+		return LostCall{}, false
 	case unit.Kind() != intent.KindService:
 	case from.Kind == response.NodeGateway && len(way.Routes) == 0: // the cluster has lost its gateway
 	case len(way.Routes) == 0: // the problems in the graph may name other tenants' intents

@@ -518,6 +518,16 @@ func workloadsOf(policy *plan.Policy) []plan.Identity {
 // outsideLosses returns the restrictions on callers outside the mesh that are removed from a port that stays
 // exposed.
 func (p *protection) outsideLosses(next *protection) (out []loss) {
+	if p.admitsOnlyGateways() && next.admitsOnlyGateways() {
+		known := plan.GatewayNamespaces(p.cluster.GatewaysOf(v1.Ingress))
+		for _, namespace := range plan.WholeGatewayNamespaces(next.cluster) {
+			if slices.Contains(known, namespace) && !slices.Contains(plan.WholeGatewayNamespaces(p.cluster), namespace) {
+				callers := "every workload in namespace " + namespace
+				out = append(out, loss{opening: callers + " could impersonate the ingress gateway and call"})
+			}
+		}
+	}
+
 	for _, port := range p.ports() {
 		before, after := p.exposureAt(port), next.exposureAt(port)
 		if !before.isExposed || !after.isExposed {
@@ -531,6 +541,13 @@ func (p *protection) outsideLosses(next *protection) (out []loss) {
 		}
 	}
 	return out
+}
+
+// admitsOnlyGateways reports whether the pods admit ingress gateways by their identity, and refuse other undeclared callers.
+func (p *protection) admitsOnlyGateways() bool {
+	return slices.ContainsFunc(p.services, func(o *intent.Object) bool {
+		return o.ServiceSpec().IsExposed() && o.ServiceSpec().HasSidecar() && intent.RestrictsCallers(o)
+	})
 }
 
 // An exposure describes how ingress gateways expose a pod port.

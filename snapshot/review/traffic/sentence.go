@@ -59,7 +59,7 @@ func describeString(m v1.StringMatch) string {
 	return m.Regex
 }
 
-// DescribePermission describes the calls, such as "GET /items, /items/*". It returns "" for all calls.
+// DescribePermission describes the calls, such as "GET /items or /items/*". It returns "" for all calls.
 func DescribePermission(p *response.Permission) string {
 	return strings.TrimSpace(describeCalls(p) + describeConditions(" if ", p.When))
 }
@@ -89,7 +89,7 @@ func describeCalls(p *response.Permission) string {
 	if len(p.Paths) > 0 {
 		// A path with parameters, as in /admin;x=1, is another spelling of the path itself.
 		paths := slices.DeleteFunc(slices.Clone(p.Paths), func(path string) bool { return strings.HasSuffix(path, ";*") })
-		words = append(words, strings.Join(paths, ", "))
+		words = append(words, joinOr(paths))
 	}
 	if len(p.Users) > 0 {
 		words = append(words, "with a token for "+joinOr(p.Users))
@@ -119,7 +119,6 @@ func describeCondition(c v1.Condition) string {
 
 // A fact is a statement about calls, as text.
 type fact struct {
-	aspect response.Aspect
 	text   string // such as "GET /items is allowed", or the words before the servers
 	suffix string // the words after the servers
 }
@@ -131,45 +130,40 @@ type routeFact struct {
 	earlier [][]string // as in [viewpoint.name]
 }
 
-// listFacts lists the facts about calls from a cluster, so that two ways can be compared one fact at a time.
+// listFacts lists the facts about calls from a cluster that no single document states, so that two ways can be compared one fact
+// at a time: who is allowed what, which clusters receive the calls, and how they are encrypted.
 func listFacts(w *response.Way, v viewpoint) (out []routeFact) {
-	for _, text := range accessWords(w, v) {
-		out = append(out, routeFact{fact: fact{aspect: response.AspectAccess, text: text}})
+	for _, text := range append(abortWords(w), accessWords(w, v)...) {
+		out = append(out, routeFact{fact: fact{text: text}})
 	}
 	for _, r := range w.Routes {
-		prefix := routePrefix(&r)
-		if r.Redirect {
-			out = append(out, routeFact{fact: fact{aspect: response.AspectRoutes, text: prefix + "is redirected"}})
+		if r.Redirect { // which explains why no permission applies
+			out = append(out, routeFact{fact: fact{text: routePrefix(&r) + "is redirected"}})
 		}
 		for _, s := range r.Shares {
 			for i, together := range s.Clusters {
 				if verb := []string{goesTo(&r), "fails over to ", "finally fails over to "}[min(i, 2)]; len(together) > 0 {
-					out = append(out, routeFact{
-						fact{aspect: response.AspectRoutes, text: prefix + sharePrefix(&s) + verb, suffix: shareSuffix(&s)},
-						together,
-						s.Clusters[:i],
-					})
+					out = append(out, routeFact{fact{text: verb, suffix: shareSuffix(&s)}, together, s.Clusters[:i]})
 				}
 			}
 		}
 	}
-	for _, text := range securityWords(w) {
-		out = append(out, routeFact{fact: fact{aspect: response.AspectSecurity, text: text}})
+	for _, text := range tlsWords(w) {
+		out = append(out, routeFact{fact: fact{text: text}})
 	}
 	return out
 }
 
-// missingFacts returns the elements of facts that are not in others, without duplicates, and with their servers
-// included in the text.
-func missingFacts(facts, others []routeFact, v viewpoint) (out []fact) {
+// missingFacts returns the texts of the facts that are not in others, without duplicates, and with their servers.
+func missingFacts(facts, others []routeFact, v viewpoint) []string {
+	out := []string{}
 	known := map[fact][]string{} // the servers, in order
 	for _, f := range others {
 		known[f.fact] = sorted.Unique(slices.Concat(known[f.fact], f.servers))
 	}
 	add := func(f fact, servers string) {
-		f = fact{aspect: f.aspect, text: f.text + servers + f.suffix}
-		if !slices.Contains(out, f) {
-			out = append(out, f)
+		if text := f.text + servers + f.suffix; !slices.Contains(out, text) {
+			out = append(out, text)
 		}
 	}
 	for _, f := range facts {
@@ -197,7 +191,7 @@ func missingFacts(facts, others []routeFact, v viewpoint) (out []fact) {
 
 // summarize describes the calls from a cluster in a few phrases.
 func summarize(w *response.Way, v viewpoint) []string {
-	out := accessWords(w, v)
+	out := append(accessWords(w, v), abortWords(w)...)
 	for _, r := range w.Routes {
 		if r.Redirect {
 			out = append(out, routePrefix(&r)+"is redirected")
@@ -216,7 +210,7 @@ func summarize(w *response.Way, v viewpoint) []string {
 			out = append(out, text+shareSuffix(&s))
 		}
 	}
-	return slices.Concat(out, securityWords(w), decisionWords(w))
+	return slices.Concat(out, tlsWords(w), gatewayWords(w), decisionWords(w))
 }
 
 // decisionWords names the raw policies that decide the access.
@@ -257,7 +251,7 @@ func accessWords(w *response.Way, v viewpoint) []string {
 	return out
 }
 
-func securityWords(w *response.Way) []string {
+func tlsWords(w *response.Way) []string {
 	var out []string
 	add := func(text string) {
 		if !slices.Contains(out, text) {
@@ -274,13 +268,17 @@ func securityWords(w *response.Way) []string {
 			}[s.TLS])
 		}
 	}
+	return out
+}
+
+func gatewayWords(w *response.Way) (out []string) {
 	for _, role := range w.Gateways {
 		kind := map[string]string{
 			string(v1.EastWest): "an east-west",
 			string(v1.Ingress):  "an ingress",
 			string(v1.Egress):   "an egress",
 		}[role]
-		add("passes through " + kind + " gateway")
+		out = append(out, "passes through "+kind+" gateway")
 	}
 	return out
 }

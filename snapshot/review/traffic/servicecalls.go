@@ -302,6 +302,7 @@ func (c *serviceCalls) addIngress() {
 			way := c.newWay(r, routes, in.Service, cluster, id, plan.Caller{})
 			way.Gateways = []string{string(v1.Ingress)}
 			limitToGateway(&way, &in)
+			way.AbortedBy = findAbortingRoute(routes, way.Access, c.service.ServiceSpec().PathPrefix())
 			c.addRawRoutes(&way, r, gatewayPods(cluster, in.Gateway), in.Host, routes)
 			if way.Possible {
 				addUnevaluated(&way, c.unevaluatedAtGateway(cluster, in.Gateway)...)
@@ -373,6 +374,7 @@ func (c *serviceCalls) newWay(
 	}
 
 	addAnswers(&way, answers)
+	way.AbortedBy = findAbortingRoute(routes, way.Access, "")
 	switch {
 	case !leaves:
 	case r.Service.IsInMesh():

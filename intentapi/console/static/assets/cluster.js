@@ -6,7 +6,7 @@ import { ago, count, failure, fill, h, icon, panel, sentence, table } from './do
 import { badge, badges } from './fleet.js';
 import { fleet, messageOf, onFleetChange } from './fleetstate.js';
 import { intentLink, pathOf } from './intents.js';
-import { callList, clusterPlan } from './plan.js';
+import { callList, planView } from './plan.js';
 import { toYAML } from './yaml.js';
 
 const kindOf = (type) => type.split('/').at(-1);
@@ -159,8 +159,7 @@ export function onDemand(summary, path, signal, show) {
 function revisionItem(name, { revision, at, objects }, earlier, signal) {
   const summary = [ago(at), h('span.faint', `revision ${revision}, ${count(objects, 'object')}`)];
   if (!earlier) return h('li.first', summary);
-  return h('li', onDemand(summary, `/v2/diff?cluster=${qualifiedName(name)}&from=${revision - 1}&to=${revision}`, signal,
-    ({ traffic, clusters }) => [callList(traffic), clusters.map((cluster) => Object.assign(clusterPlan(cluster), { open: true }))]));
+  return h('li', onDemand(summary, `/v2/diff?cluster=${qualifiedName(name)}&from=${revision - 1}&to=${revision}`, signal, planView));
 }
 
 export async function render({ main, rest, signal }) {

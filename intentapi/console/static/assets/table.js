@@ -44,9 +44,15 @@ export const stateOf = ({ sync, cells }) => (sync ? tallyOf(sync, 'InSync', (sta
 /** Shows the health of a row's clusters. */
 export const healthOf = ({ health }) => health && tallyOf(health, 'Healthy', (state) => healthKey({ state }));
 
+/** Says how to change a document. Applying it without its apply set would take it out of the set. */
+function changeHint(yaml) {
+  const set = yaml.slice(0, yaml.search(/^spec:/m)).match(/meshwright\.io\/set: "?([\w.-]+)/)?.[1];
+  if (!set) return ['To change this document, save it to a file, edit it, and run ', h('code', 'meshwright apply -f FILE'), '.'];
+  return ['This document belongs to the apply set ', h('b', set), ". To change it, edit the set's files, and apply them as usual."];
+}
+
 /** Shows an object's YAML document. */
-export const documentPanel = (yaml) => panel('Document', h('pre.document', { tabindex: 0 }, yaml),
-  h('p.hint', 'To change this document, save it to a file, edit it, and run ', h('code', 'meshwright apply -f FILE'), '.'));
+export const documentPanel = (yaml) => panel('Document', h('pre.document', { tabindex: 0 }, yaml), h('p.hint', changeHint(yaml)));
 
 const minPause = 2000; // between two reads, in milliseconds
 

@@ -86,7 +86,7 @@ function verdictSection(e) {
 function suggestionPanel(suggestion) {
   const instruction = suggestion.startsWith('clients:') ? "Put this client in the service's document, in place of any client with the same name," : 'Save it to a file,';
   return panel('Suggestion that allows the call', h('pre.document', { tabindex: 0 }, suggestion),
-    h('p.hint', `The suggestion revokes no existing access. ${instruction} and run `, h('code', 'meshwright apply -f FILE'), '.'));
+    h('p.hint', `The suggestion revokes no existing access. ${instruction} and apply it in the same way as the group's other documents.`));
 }
 
 function explanationPanels(e) {

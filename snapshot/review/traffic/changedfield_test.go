@@ -1,0 +1,201 @@
+package traffic
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/snapshot/diff"
+)
+
+// specTypes holds the spec of each kind of document that generates objects. IstioResources and generators are missing, because
+// their content is an arbitrary object, which need not concern any call. The plan shows their documents.
+var specTypes = map[any]reflect.Type{
+	"Service":         reflect.TypeFor[v1.ServiceDocumentSpec](),
+	"ExternalService": reflect.TypeFor[v1.ExternalServiceSpec](),
+	"Group":           reflect.TypeFor[v1.GroupSpec](),
+	"Cluster":         reflect.TypeFor[v1.ClusterSpec](),
+}
+
+// isBookkeeping reports whether a field only stores data for EMCO or for people, from which nothing is generated.
+func isBookkeeping(field reflect.StructField) bool {
+	return field.Name == "EMCO" || field.Type == reflect.TypeFor[v1.EntryMetadata]()
+}
+
+// TestEveryFieldIsPlanned changes each field of the documents in turn. If that alters a generated object, the plan must list a
+// call or a note. It also compares the plans with testdata/fields.txt, and fails for a field that no change covers.
+func TestEveryFieldIsPlanned(t *testing.T) {
+	var changes []struct{ Set, Given map[string]any }
+	if err := yaml.UnmarshalStrict([]byte(testfile.Read(t, "testdata/fields-changes.yaml")), &changes); err != nil {
+		t.Fatal(err)
+	}
+
+	var plans strings.Builder
+	covered := sets.New[string]()
+	for _, change := range changes {
+		before, after := editedFleet(t, change.Given), editedFleet(t, change.Given, change.Set)
+		for i := range before {
+			addChangedFields(covered, specTypes[before[i]["kind"]], before[i]["spec"], after[i]["spec"])
+		}
+
+		store := fleettest.NewMemoryStore()
+		store.MustApply(t, fleetOps(t, store, before)...)
+		d := diff.New(store.MustChange(t, fleetOps(t, store, after)...))
+		p := must(d.Preview(t.Context(), nil))
+		if err := AddEffects(t.Context(), p, d, nil); err != nil {
+			t.Fatal(err)
+		}
+
+		name := strings.Join(slices.Sorted(maps.Keys(change.Set)), ", ")
+		hasObjects := func(c response.ClusterDiff) bool { return len(c.Added)+len(c.Changed)+len(c.Removed) > 0 }
+		if slices.ContainsFunc(p.Clusters, hasObjects) && len(p.Traffic)+len(p.Notes)+len(p.Drains) == 0 {
+			t.Errorf("%s alters generated objects, but the plan lists no call and no note", name)
+		}
+		fmt.Fprintln(&plans, name)
+		for _, c := range p.Traffic {
+			fmt.Fprintln(&plans, " ", c.Text)
+		}
+	}
+	golden.Check(t, "testdata/fields.txt", strings.NewReplacer("shop/prod/", "", ".shop.mesh.internal", "").Replace(plans.String()))
+
+	all := sets.New[string]()
+	for _, spec := range specTypes {
+		addSchemaFields(all, spec)
+	}
+	if missing := sets.List(all.Difference(covered)); len(missing) > 0 {
+		t.Errorf("add changes of these fields to testdata/fields-changes.yaml: %s", missing)
+	}
+}
+
+// editedFleet returns the documents of testdata/fields-fleet.yaml, after each of edits has set its paths.
+func editedFleet(t *testing.T, edits ...map[string]any) []map[string]any {
+	documents := fleettest.ParseDocuments(t, testfile.Read(t, "testdata/fields-fleet.yaml"))
+	for _, edit := range edits {
+		for _, path := range slices.Sorted(maps.Keys(edit)) {
+			keys := strings.Split(path, ".")
+			i := slices.IndexFunc(documents, func(d map[string]any) bool { return d["metadata"].(map[string]any)["name"] == keys[0] })
+			documents[i]["spec"] = withValue(documents[i]["spec"], keys[1:], edit[path])
+		}
+	}
+
+	// Decoding the documents again gives them the types that a request would have, and keeps edits from sharing memory with them.
+	var text strings.Builder
+	for _, d := range documents {
+		fmt.Fprintf(&text, "---\n%s\n", must(json.Marshal(d)))
+	}
+	one, two := fleettest.NewKeyPair(1), fleettest.NewKeyPair(2)
+	keySet := func(id string) string {
+		return `{\"keys\": [{\"kty\": \"RSA\", \"kid\": \"` + id + `\", \"e\": \"AQAB\", \"n\": \"w` + strings.Repeat("W", 340) + `Q\"}]}`
+	}
+	return fleettest.ParseDocuments(t, strings.NewReplacer(
+		"CERTIFICATE_1", one.ServerCertificate, "KEY_1", one.ServerPrivateKey,
+		"CERTIFICATE_2", two.ServerCertificate, "KEY_2", two.ServerPrivateKey,
+		"JWKS_a", keySet("a"), "JWKS_b", keySet("b"),
+	).Replace(text.String()))
+}
+
+// withValue returns a copy of a JSON value in which the path keys has value. A nil value removes a field.
+func withValue(in any, keys []string, value any) any {
+	if len(keys) == 0 {
+		return value
+	}
+	if list, isList := in.([]any); isList {
+		i := must(strconv.Atoi(keys[0]))
+		list = append(slices.Clone(list), nil)[:max(len(list), i+1)]
+		list[i] = withValue(list[i], keys[1:], value)
+		return list
+	}
+
+	fields := map[string]any{}
+	if in != nil {
+		fields = maps.Clone(in.(map[string]any))
+	}
+	if fields[keys[0]] = withValue(fields[keys[0]], keys[1:], value); fields[keys[0]] == nil {
+		delete(fields, keys[0])
+	}
+	return fields
+}
+
+// fleetOps returns the operations that replace the store's documents. Parents must precede their children.
+func fleetOps(t *testing.T, store *fleettest.MemoryStore, documents []map[string]any) (ops []intent.Op) {
+	for _, d := range documents {
+		ops = append(ops, fleettest.DocumentOps(t, d)...)
+	}
+	return append(ops, store.State().DeleteOmittedEntries(ops)...)
+}
+
+// elementOf returns the type of the values that typ points to, lists or maps to.
+func elementOf(typ reflect.Type) reflect.Type {
+	for slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Map}, typ.Kind()) {
+		typ = typ.Elem()
+	}
+	return typ
+}
+
+// visitFields calls visit for each field of the struct typ that a document can have, with an ID such as Retries.attempts.
+func visitFields(typ reflect.Type, visit func(id, name string, typ reflect.Type)) {
+	for field := range typ.Fields() {
+		switch name, _, _ := strings.Cut(field.Tag.Get("json"), ","); {
+		case name == "-" || !field.IsExported() || isBookkeeping(field):
+		case name == "":
+			visitFields(field.Type, visit)
+		default:
+			visit(typ.Name()+"."+name, name, field.Type)
+		}
+	}
+}
+
+func addSchemaFields(ids sets.Set[string], typ reflect.Type) {
+	if typ = elementOf(typ); typ.Kind() == reflect.Struct {
+		visitFields(typ, func(id, _ string, typ reflect.Type) {
+			ids.Insert(id)
+			addSchemaFields(ids, typ)
+		})
+	}
+}
+
+// addChangedFields adds the fields in which two JSON values of typ differ. A field doesn't count if its parent appears or
+// disappears together with other fields, because the plan might then list the call only for those.
+func addChangedFields(ids sets.Set[string], typ reflect.Type, before, after any) {
+	oldList, _ := before.([]any)
+	list, _ := after.([]any)
+	oldFields, _ := before.(map[string]any)
+	fields, _ := after.(map[string]any)
+	switch typ.Kind() {
+	case reflect.Pointer:
+		addChangedFields(ids, typ.Elem(), before, after)
+	case reflect.Slice:
+		for i := range min(len(oldList), len(list)) {
+			addChangedFields(ids, typ.Elem(), oldList[i], list[i])
+		}
+	case reflect.Map:
+		for key := range fields {
+			addChangedFields(ids, typ.Elem(), oldFields[key], fields[key])
+		}
+	case reflect.Struct:
+		if before == nil && len(fields) > 1 {
+			return
+		}
+		visitFields(typ, func(id, name string, typ reflect.Type) {
+			if !cmp.Equal(oldFields[name], fields[name]) {
+				ids.Insert(id)
+				addChangedFields(ids, typ, oldFields[name], fields[name])
+			}
+		})
+	}
+}
