@@ -27,8 +27,8 @@ func TestApplySets(t *testing.T) {
 	p.click("service catalog")
 	p.see("kind: Service")
 	p.see("run meshwright apply -f FILE")
-	node.Run(t, catalogDoc(8080), "apply", "--confirm", "--set", "other-set", "-f", "-")
-	p.see("This document belongs to the apply set other-set.")
+	node.Run(t, catalogDoc(8080), "apply", "--confirm=service/shop/prod/catalog", "--set", "main", "-f", "-")
+	p.see("This document belongs to the apply set main.")
 
 	p.open(node.URL() + "/ui/sets/other")
 	p.see(`Apply set "other" not found`)

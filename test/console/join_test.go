@@ -113,7 +113,7 @@ func TestJoinsDoNotBuryChanges(t *testing.T) {
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/activity")
 	p.seeNewest("Added 150 clusters, issued a join token for 151 clusters, and admitted an agent for the cluster shop-1",
-		"Removed the serviceAccount of the client frontend from the service catalog, changed port from 8080 to 8081, and changed targetPort from 8080 to 8081")
+		"Changed port from 8080 to 8081 on the service catalog and changed targetPort from 8080 to 8081")
 	p.click("Added 150 clusters")
 	p.see("Added the cluster kiosk-149")
 }
