@@ -137,7 +137,7 @@ func (f *fleet) admitColleague(t *testing.T) {
 	colleague.follow(t, "context use alice")
 	colleague.expectFailure(t, "meshwright delete service catalog", "editor")
 
-	f.hub.follow(t, "alice -o")
+	f.hub.follow(t, "alice --out")
 	colleague.shell.Exec(t, "meshwright status")
 	f.hub.follow(t, "delete rolebinding alice")
 	colleague.expectFailure(t, "meshwright status", "role")
