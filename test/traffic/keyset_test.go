@@ -3,10 +3,12 @@ package traffic
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/test/mesh"
 )
@@ -22,13 +24,17 @@ func TestIssuerKeys(t *testing.T) {
 		t.Helper()
 		catalog.Expect(t, status, "GET", mesh.Expand(t, "http://catalog.${NS}.svc.cluster.local:8080"+path), "Authorization: Bearer "+token)
 	}
-	expectProblems := func(want string) {
+	expectWarning := func(want string) {
 		t.Helper()
-		mesh.Await(t, "the problems in the status", func() error {
+		mesh.Await(t, "the warnings in the status", func() error {
 			var status response.IntentStatus
 			m.Hub.Get(t, mesh.Expand(t, "/v2/projects/${NS}/groups/prod/services/catalog/status"), &status)
-			if problems := status.Clusters[0].Problems; (len(problems) > 0) != (want != "") || !strings.Contains(fmt.Sprint(problems), want) {
-				return fmt.Errorf("they are %v, want %q", problems, want)
+			if problems := status.Clusters[0].Problems; len(problems) > 0 {
+				return fmt.Errorf("the intent fails with %v", problems)
+			}
+			stale := slices.DeleteFunc(status.Warnings, func(w warning.Warning) bool { return w.Name != warning.JWKSStale })
+			if (len(stale) > 0) != (want != "") || !strings.Contains(fmt.Sprint(stale), want) {
+				return fmt.Errorf("they are %v, want %q", stale, want)
 			}
 			return nil
 		})
@@ -45,7 +51,7 @@ func TestIssuerKeys(t *testing.T) {
 	expect(http.StatusUnauthorized, "/", first)
 
 	issuer.SetBroken(true)
-	expectProblems("can't be fetched from its jwksUri: the server responded with status 404. The last successfully fetched keys remain in use")
+	expectWarning("can't be fetched from its jwksUri: the server responded with status 404. The last successfully fetched keys remain in use")
 	a.RestartIstiod(t)
 	// The 403 shows that the proxy has received its configuration from the new istiod.
 	m.Apply(t, denyDoc("catalog", "frontend", "no-admin", "paths: [/admin], methods: ['*']"))
@@ -53,5 +59,5 @@ func TestIssuerKeys(t *testing.T) {
 	expect(http.StatusOK, "/", second)
 
 	issuer.SetBroken(false)
-	expectProblems("")
+	expectWarning("")
 }
