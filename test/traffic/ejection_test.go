@@ -145,6 +145,7 @@ func TestDeadPod(t *testing.T) {
 	own.SetReady(t, false)
 	awaitServers(t, callsFrom(t, web.Host, url), remote)
 	own.SetReady(t, true)
+	web = a.Pod(t, mesh.PodConfig{App: "web"}) // the first caller may have ejected the gateway before that had its route
 	awaitServers(t, callsFrom(t, web.Host, url), own)
 
 	own.Run(t, "iptables -w -t raw -I PREROUTING -s "+web.IP+" -j DROP")
