@@ -276,6 +276,27 @@ func TestRegistrationKeepsOmittedFields(t *testing.T) {
 	}
 }
 
+// TestRegistrationKeepsKeptPolicies lets an installer omit the list, and then replace it, with and without the right to write gateways.
+func TestRegistrationKeepsKeptPolicies(t *testing.T) {
+	record := func(address, kept string) string {
+		return `{"spec":{"gateways":[{"name":"in","role":"ingress","addresses":["` + address + `"]` + kept + `}]}}`
+	}
+	const own, claimed = `,"keptPolicies":[{"name":"own","action":"DENY"}]`, `,"keptPolicies":[{"name":"claimed","action":"ALLOW"}]`
+	c := startRegistrations(t)
+	gatewaysAfter := func(s *server, method, url, body string) any {
+		diff(t, "the warnings for "+body, []string(nil), headerWarnings(t, s.must(200, method, url, body)))
+		return asMap(asMap(c.record())["spec"])["gateways"]
+	}
+	moved := gatewaysAfter(c.root, "PUT", edge1URL+"?confirm=true", record("192.0.2.2", own))
+	original := gatewaysAfter(c.root, "PUT", edge1URL+"?confirm=true", record("192.0.2.1", own))
+
+	for _, kept := range []string{"", claimed} {
+		diff(t, "the gateways", original, gatewaysAfter(c.installer, "POST", edge1URL+"/bundle", record("192.0.2.1", kept)))
+	}
+	c.allow(200, `"fields":["gateways"]`)
+	diff(t, "the moved gateways", moved, gatewaysAfter(c.installer, "POST", edge1URL+"/bundle", record("192.0.2.2", claimed)))
+}
+
 // TestRegistrationWithDocument sends back the document that the hub prints, and then documents that are not allowed.
 func TestRegistrationWithDocument(t *testing.T) {
 	const yaml = "Content-Type: application/yaml"

@@ -155,7 +155,7 @@ func (r *request) queryContext() (traffic.QueryContext, *health.CallExaminer) {
 	}
 	examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
 	return traffic.QueryContext{
-		State: r.State, CanSee: r.CanSee, Examine: examiner.Examine, FactKeys: examiner.Keys,
+		State: r.State, CanSee: r.CanSee, Examine: examiner.Examine, FactKeys: examiner.Keys, Policies: examiner.Policies,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
 			return r.Delivery.Confirmations(r.Context, r.State, clusters...)
 		},

@@ -19,6 +19,9 @@ const (
 	MaxFactWorkloads = 1000      // also limits the numbers of namespaces, other Services and routing objects
 	MaxFactValues    = 64        // entries in any other list
 
+	MaxRulesBytes    = 8 << 10  // in one [RulesFacts.Spec]
+	MaxAllRulesBytes = 64 << 10 // in all of them
+
 	maxStoredFactsBytes = MaxFactsBytes + 16<<10 // sanitizing can lengthen a name
 	maxFactNameBytes    = 4096                   // findings repeat names; the longest real ones are label selectors
 	maxRoutingValues    = 10 * MaxFactWorkloads  // in the lists of all routing objects, which are searched for each declared call
@@ -107,8 +110,25 @@ type KubernetesFacts struct {
 	// OmitsRouting is true if Routing was too large to report.
 	OmitsRouting bool `json:"omitsRouting,omitempty"`
 
+	// Rules holds the rules of the workloads' foreign AuthorizationPolicies, as far as they fit. Health does not depend on them.
+	Rules []RulesFacts `json:"rules,omitempty"`
+
 	// IsIstiodDown is true if no istiod pod is ready or starting, and no other istiod is in contact with the agent.
 	IsIstiodDown bool `json:"isIstiodDown,omitempty"`
+}
+
+// RulesFacts are the rules of the AuthorizationPolicies that have a digest.
+type RulesFacts struct {
+	Digest string `json:"digest"`
+	Spec   []byte `json:"spec"` // a policy's spec as JSON, with only its rules and without the values of headers; it is not sanitized
+}
+
+// RulesOf returns the [RulesFacts.Spec] of a policy, or nil if it was not reported.
+func (k *KubernetesFacts) RulesOf(p PolicyFacts) []byte {
+	if i := slices.IndexFunc(k.Rules, func(r RulesFacts) bool { return r.Digest == p.Digest }); i >= 0 && p.Digest != "" {
+		return k.Rules[i].Spec
+	}
+	return nil
 }
 
 // GatewayFacts describe a gateway that istiod has deployed for a Gateway of the Kubernetes Gateway API.
@@ -244,6 +264,26 @@ type PolicyFacts struct {
 	Ports []int `json:"ports,omitempty"`
 	// IsUnconditional is true if the rules match every request to those ports.
 	IsUnconditional bool `json:"isUnconditional,omitempty"`
+
+	// Digest identifies the rules and the provider of an AuthorizationPolicy. An older agent omits it.
+	Digest string `json:"digest,omitempty"`
+	// IsPartial is true if an AuthorizationPolicy may not apply to all of the workload's pods and calls.
+	IsPartial bool `json:"isPartial,omitempty"`
+
+	// Mode is the mutual TLS mode that a PeerAuthentication sets or inherits, such as STRICT. PortModes are its exceptions.
+	Mode      string     `json:"mode,omitempty"`
+	PortModes []PortMode `json:"portModes,omitempty"`
+}
+
+// Entry returns the namespace, name, action and digest of an AuthorizationPolicy.
+func (p PolicyFacts) Entry() v1.KeptPolicy {
+	return v1.KeptPolicy{Name: p.Name, Namespace: p.Namespace, Action: v1.Action(p.Action), Digest: p.Digest}
+}
+
+// A PortMode is the mutual TLS mode of one pod port.
+type PortMode struct {
+	Port int    `json:"port"`
+	Mode string `json:"mode"`
 }
 
 // PodFacts describe one or more pods that share the same properties.
@@ -305,8 +345,8 @@ func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 		lengths = append(lengths, len(m.TrustDomainAliases), len(m.OtherTrustDomains), len(m.OtherRoots))
 	}
 	if k := f.Kubernetes; k != nil {
-		if max(len(k.Workloads), len(k.Namespaces), len(k.OtherServices), len(k.Unplaced), len(k.Gateways)) > MaxFactWorkloads {
-			return nil, fmt.Errorf("the facts contain more than %d workloads, namespaces or Services", MaxFactWorkloads)
+		if max(len(k.Workloads), len(k.Namespaces), len(k.OtherServices), len(k.Unplaced), len(k.Gateways), len(k.Rules)) > MaxFactWorkloads {
+			return nil, fmt.Errorf("the facts contain more than %d workloads, namespaces, Services or policies", MaxFactWorkloads)
 		}
 		if !IsRoutingWithinLimits(k.Routing) {
 			return nil, fmt.Errorf("the facts about routing have more than %d objects or %d values", MaxFactWorkloads, maxRoutingValues)
@@ -316,7 +356,7 @@ func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ProxyReleases), len(w.ForeignPolicies), len(w.MissingVersions),
 				len(w.Versions))
 			for _, p := range w.ForeignPolicies {
-				lengths = append(lengths, len(p.Ports))
+				lengths = append(lengths, len(p.Ports), len(p.PortModes))
 			}
 			if s := w.Service; s != nil {
 				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses), len(s.Overlaps))
@@ -360,6 +400,9 @@ func sanitizeAllNames(v reflect.Value) {
 	case reflect.Pointer:
 		sanitizeAllNames(v.Elem())
 	case reflect.Slice:
+		if v.Type().Elem().Kind() == reflect.Uint8 { // bytes are never printed as they are
+			return
+		}
 		for i := range v.Len() {
 			sanitizeAllNames(v.Index(i))
 		}

@@ -204,8 +204,9 @@ const (
 
 // Causes that can accompany more than one verdict.
 const (
-	CauseRawPolicy Cause = "RawPolicy" // a policy from an Istio resource or a generator determines the verdict
-	CauseOutdated  Cause = "Outdated"  // a cluster lacks a change that reverses the verdict
+	CauseRawPolicy     Cause = "RawPolicy"     // a policy from an Istio resource or a generator determines the verdict
+	CauseForeignPolicy Cause = "ForeignPolicy" // a security policy from another source determines the verdict, or may change it
+	CauseOutdated      Cause = "Outdated"      // a cluster lacks a change that reverses the verdict
 )
 
 // The causes of unknown verdicts.
@@ -236,7 +237,6 @@ const (
 	CauseTrustDomain         Cause = "TrustDomain"         // a mesh's trust domain differs from its cluster record, or the mesh refuses the client's trust domain
 	CauseServiceAccount      Cause = "ServiceAccount"      // the service account of the pods at one end differs from their intent
 	CauseProxyOutOfSync      Cause = "ProxyOutOfSync"      // a proxy on the path has not received its configuration, or rejects it
-	CauseForeignPolicy       Cause = "ForeignPolicy"       // a security policy from another source applies
 	CauseForeignRouting      Cause = "ForeignRouting"      // a VirtualService, DestinationRule, Sidecar or Gateway from another source changes the call
 	CauseWrongLabels         Cause = "WrongLabels"         // the policies and the Service select different pods
 	CauseCAExpired           Cause = "CAExpired"           // the mesh CA has expired

@@ -56,6 +56,9 @@ type Gateway struct {
 	// certain `cidrs` is exposed only if it is listed here, because the authorization policy must refer to the port of
 	// the gateway's pods.
 	TCPPorts []PortMapping `json:"tcpPorts,omitempty"`
+	// The AuthorizationPolicies for the pods of an ingress or egress gateway that Meshwright does not manage, and that are
+	// meant to stay, as for a service. An installer can't change this list.
+	KeptPolicies []KeptPolicy `json:"keptPolicies,omitempty" max:"32"`
 }
 
 // A PortMapping maps a plain TCP port of a gateway's Service to the port on the gateway's pods. Policies can
@@ -99,6 +102,7 @@ func (g *Gateway) normalize() {
 			g.Addresses[i] = addr.Unmap().String()
 		}
 	}
+	normalizeKeptPolicies(g.KeptPolicies)
 	if g.Ports == nil {
 		g.Ports = &GatewayPorts{}
 	}
@@ -145,6 +149,10 @@ func (g *Gateway) validate(v *field.Violations) {
 		if first := slices.IndexFunc(g.TCPPorts, func(other PortMapping) bool { return other.Port == m.Port }); first < i {
 			at.In("port").Add("%d is already at index %d", m.Port, first)
 		}
+	}
+	validateKeptPolicies(v.In("keptPolicies"), g.KeptPolicies)
+	if len(g.KeptPolicies) > 0 && g.Role == EastWest {
+		v.In("keptPolicies").Add("has no effect, because Istio applies no policy to the calls through an east-west gateway: remove it")
 	}
 	if g.Ports == nil {
 		return

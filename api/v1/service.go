@@ -127,6 +127,11 @@ type ServiceSpec struct {
 	// example is a metrics port. If the service requires mutual TLS, all other pod ports require it too. If the service
 	// has clients, those other ports admit only the clients.
 	OpenPorts []int `json:"openPorts,omitempty" max:"32" jsonschema:"minimum=1,maximum=65535"`
+	// The AuthorizationPolicies for these pods that Meshwright does not manage, and that are meant to stay, such as those in
+	// the app's chart. The list generates nothing. A cluster is healthy if it has these policies and no others. A kept ALLOW
+	// policy admits callers that are not clients, and even a revoked client. `meshwright init` writes the list, and
+	// `meshwright doctor` prints the entry for each policy that is not listed.
+	KeptPolicies []KeptPolicy `json:"keptPolicies,omitempty" max:"32"`
 	// The host name that clients use to call the service from any cluster. Defaults to
 	// {serviceName}.{namespace}.mesh.internal, such as catalog.shop.mesh.internal. It may be the service's own
 	// Kubernetes name. Using another service's global name or Kubernetes name is rejected.
@@ -342,6 +347,7 @@ func (s *ServiceSpec) Normalize() {
 	s.Mesh = cmp.Or(Mesh(strings.ToLower(string(s.Mesh))), MeshFull)
 	s.TLSMode = TLSMode(strings.ToUpper(string(s.TLSMode)))
 	s.TrafficPolicy.Normalize()
+	normalizeKeptPolicies(s.KeptPolicies)
 }
 
 // Validate adds the violations that can be detected without other documents to v.
@@ -351,6 +357,7 @@ func (s *ServiceSpec) Validate(v *field.Violations) {
 	v.In("serviceName").Check(field.CheckDNSLabel(s.ServiceName))
 	s.validatePorts(v.In("ports"))
 	s.validateOpenPorts(v.In("openPorts"))
+	validateKeptPolicies(v.In("keptPolicies"), s.KeptPolicies)
 	if s.GlobalName != "" {
 		v.In("globalName").Check(field.CheckFullHost(s.GlobalName))
 	}
@@ -470,6 +477,9 @@ func (s *ServiceSpec) validateMesh(v *field.Violations) {
 	}
 	if len(s.JWT) > 0 {
 		v.In("jwt").Add("requires a proxy to verify tokens: use mesh full")
+	}
+	if len(s.KeptPolicies) > 0 {
+		v.In("keptPolicies").Add("requires a proxy to enforce the policies: use mesh full")
 	}
 }
 

@@ -112,12 +112,19 @@ func fieldsOf(c *ClusterSpec) map[string]reflect.Value {
 }
 
 // WithFields returns a copy of c in which the named fields are taken from other. Each name must be one of
-// [ClusterFields].
+// [ClusterFields]. The gateways keep the keptPolicies that they have in c, because only an admin may accept a policy.
 func (c *ClusterSpec) WithFields(other *ClusterSpec, names []string) *ClusterSpec {
 	out := c.withOwnIstio()
 	to, from := fieldsOf(out), fieldsOf(other.withOwnIstio())
 	for _, name := range names {
 		to[name].Set(from[name])
+	}
+	out.Gateways = slices.Clone(out.Gateways)
+	for i, g := range out.Gateways {
+		out.Gateways[i].KeptPolicies = nil
+		if j := slices.IndexFunc(c.Gateways, func(old Gateway) bool { return old.Name == g.Name && old.Role == g.Role }); j >= 0 {
+			out.Gateways[i].KeptPolicies = c.Gateways[j].KeptPolicies
+		}
 	}
 	out.IsTrustDomainAssumed = c.IsTrustDomainAssumed && out.TrustDomain == c.TrustDomain
 	if *out.Istio == (IstioInstall{}) {
@@ -137,7 +144,7 @@ func (c *ClusterSpec) withOwnIstio() *ClusterSpec {
 }
 
 // FieldDigest returns the hex-encoded SHA-256 hash of the named field's value. name must be one of
-// [ClusterFields].
+// [ClusterFields]. The gateways' keptPolicies don't count.
 func (c *ClusterSpec) FieldDigest(name string) string {
 	stated := *c // an omitted value equals an empty one
 	stated.Network = new(c.NetworkName())

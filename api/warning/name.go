@@ -128,6 +128,8 @@ const (
 	MethodUnknown Name = "MethodUnknown"
 	// MutualTLSRequired means that clients are refused, because the service's TLS mode can't identify them.
 	MutualTLSRequired Name = "MutualTLSRequired"
+	// KeptPolicyMayAllow means that a write revokes calls that an ALLOW policy in the service's keptPolicies may still admit.
+	KeptPolicyMayAllow Name = "KeptPolicyMayAllow"
 	// NoAllowRules means that all of a client's calls are refused, because the client has no allow rules.
 	NoAllowRules Name = "NoAllowRules"
 	// NoClients means that all calls from inside the mesh are refused, because the service has no clients.
@@ -540,6 +542,7 @@ var Names = []Name{
 
 	AllowRuleDenied, AllowRuleEmpty, AllowRuleNarrowed, ClientAddressesUnknown, ClientDenied, ClientLabelsUnknown, DenyRuleWidened,
 	EgressCallerUnknown, GatewayClientRefused, GroupClientSkipped, JWKSStale, JWKSUnavailable, MethodUnknown, MutualTLSRequired,
+	KeptPolicyMayAllow,
 	NoAllowRules, NoClients, NoOutsideClients, OpenPortIgnored, OtherPortsUnreachable, SecretAccessRequired, OutsideCallersRefused,
 	PathPatternUnsupported, PeersRefused, PlaintextClientsRefused, PodPortRestricted, PreflightRefused, SimpleTLSOnHTTPPort,
 	SharedPortRequiresTLS, TargetPortUnknown, TLSModeOverridden, TokenNeedsHTTP,

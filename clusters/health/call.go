@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	security "istio.io/api/security/v1beta1"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -25,6 +27,8 @@ type CallExaminer struct {
 	Load func(clusters ...intent.Path)
 	// CanSee reports whether the reader is allowed to see the effects of intents on cluster.
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
+
+	parsedRules map[string]*security.AuthorizationPolicy // by their text; nil if they can't be evaluated
 }
 
 // examinedCall is one leg of a call.
@@ -244,6 +248,7 @@ func (c *examinedCall) selectAtServer() {
 		var applies bool
 		switch w := f.workload; {
 		case f.check == checkForeignRouting, f.check == checkAutoMTLS, f.check == checkFailedCalls:
+		case f.isAboutRules && f.isAboutApp() && c.HasEvaluatedRules:
 		case f.check == checkProbe && (w == nil || !c.isRemote):
 		case f.isAboutApp():
 			isAboutService := w.Service != "" && w.intents[0][0] == c.Service.Path

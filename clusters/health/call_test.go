@@ -36,11 +36,17 @@ func explainWith(t *testing.T, examiner *health.CallExaminer, app, method string
 	return explainQuestion(t, examiner, traffic.Question{Client: "p/g0/" + app, Service: fleettest.ServicePath(0, 0), Cluster: examiner.State.ClustersOfApp(fleettest.GroupPath(0), app)[0], Method: method, Path: "/"})
 }
 
-func explainQuestion(t *testing.T, examiner *health.CallExaminer, q traffic.Question) *response.Explanation {
+func explainQuestion(t testing.TB, examiner *health.CallExaminer, q traffic.Question) *response.Explanation {
+	t.Helper()
+	return explainAs(t, examiner, readAllOn, q)
+}
+
+func explainAs(t testing.TB, examiner *health.CallExaminer, canSee func(intent.Path, ...intent.Path) bool, q traffic.Question) *response.Explanation {
 	t.Helper()
 	st := examiner.State
+	examiner.Load = func(...intent.Path) {}
 	e, err := traffic.Explain(t.Context(), traffic.QueryContext{
-		State: st, CanSee: readAllOn, Examine: examiner.Examine,
+		State: st, CanSee: canSee, Examine: examiner.Examine, Policies: examiner.Policies,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
 			revisions := map[intent.Path]traffic.Confirmation{}
 			for _, cluster := range clusters {

@@ -45,7 +45,7 @@ func (x *CallExaminer) failingTrustDomains() map[string]bool {
 // data planes can affect a call without affecting the cluster's health.
 func (r *Report) callKey() string {
 	var key strings.Builder
-	fmt.Fprintln(&key, r.isCurrent, r.facts == nil, r.disconnectedAt.IsZero())
+	fmt.Fprintln(&key, r.isCurrent, r.SeesProxies(), r.facts == nil, r.disconnectedAt.IsZero())
 	var failing []string
 	for _, c := range r.calls {
 		if c.isUnexpected() {
@@ -72,6 +72,9 @@ func (r *Report) callKey() string {
 		}
 	}
 	for _, w := range r.facts.Kubernetes.Workloads {
+		if len(w.ForeignPolicies) > 0 { // they decide about the calls within the cluster
+			fmt.Fprintln(&key, w.Workload, r.policyKey(&w))
+		}
 		for _, p := range w.Pods {
 			if p.DataPlane == v1.Ambient {
 				fmt.Fprintln(&key, w.Workload, len(w.Pods))

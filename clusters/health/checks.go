@@ -146,6 +146,7 @@ var (
 		cause:    response.CauseForeignPolicy,
 		mayAllow: true,
 	}
+	checkKeptPolicy      = &check{name: "KeptPolicy", summary: "a policy in keptPolicies is missing or has changed"}
 	checkForeignWaypoint = &check{
 		name:     "ForeignWaypoint",
 		summary:  "a service uses a waypoint that Meshwright does not manage",

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // needs describes everything that the intents require of one cluster.
@@ -88,10 +89,12 @@ type workload struct {
 	hasNoCalls bool
 
 	gateway *v1.Gateway
+	kept    []v1.KeptPolicy // of a service or a gateway
 
 	// These fields are set only for a service.
 	ports      []v1.ServicePort
 	openPorts  []int
+	tls        plan.TLSDemand
 	versions   []routedVersion
 	isHeadless bool
 	isEnforced bool // its policies refuse callers that are not clients
@@ -188,7 +191,8 @@ func (c *needsCache) of(st *state.State, cluster intent.Path) *needs {
 		g := &n.record.Gateways[i]
 		isSpare := g.Role == v1.Egress && g != n.record.Gateway(v1.Egress)
 		if len(n.viaGateway[g.Role]) > 0 && !isSpare {
-			n.gateways = append(n.gateways, &workload{Workload: gatewayWorkload(g), intents: n.viaGateway[g.Role], gateway: g})
+			w := &workload{Workload: gatewayWorkload(g), intents: n.viaGateway[g.Role], gateway: g, kept: g.KeptPolicies}
+			n.gateways = append(n.gateways, w)
 		}
 	}
 	return n
@@ -396,6 +400,8 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 		isInMesh:   spec.HasSidecar(),
 		ports:      spec.AllPorts(),
 		openPorts:  spec.OpenPorts,
+		kept:       spec.KeptPolicies,
+		tls:        plan.TLSDemandOf(st, service),
 		isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
 		isEnforced: spec.Authorization != v1.AuthorizeOpen && spec.Authorization != v1.AuthorizeAudit,
 		isStrict:   spec.HasSidecar() && spec.EffectiveTLSMode() == v1.TLSIstioMutual && !spec.IsAudited(),

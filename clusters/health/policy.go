@@ -8,26 +8,18 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
+const authorizationPolicy = "AuthorizationPolicy"
+
 // checkForeignPolicies reports the security policies that are not managed by Meshwright, if they can change the
-// result of a call to a workload. The hub knows only the ports on which their rules can match. See
+// result of a call to a workload. Health depends only on their digests, and on the ports on which their rules can match. See
 // https://istio.io/latest/docs/reference/config/security/authorization-policy/.
 func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
-	if len(f.ForeignPolicies) == 0 || (w.gateway != nil && w.gateway.Role == v1.EastWest) { // Istio applies no policy to AUTO_PASSTHROUGH
+	if w.gateway != nil && w.gateway.Role == v1.EastWest { // Istio applies no policy to AUTO_PASSTHROUGH
 		return
 	}
-	// Deleting a policy that refuses calls would allow them, so only an enforced service's ALLOW policy may be deleted.
-	const (
-		importIt        = "If the policy is intended, manage it with Meshwright: see `meshwright cluster import --help`."
-		replaceOrImport = "Check that the clients allow no more than you intend. Then remove the rules that they replace, and import the rest: see `meshwright help tasks/init`."
-	)
-	keepIt := "Keep the policy until the service enforces its clients. To turn its rules into clients, see `meshwright help tasks/init`."
-	if w.gateway != nil {
-		keepIt = importIt
-	}
-	add := func(level response.Level, p intent.PolicyFacts, fix, effect string) *finding {
-		return e.add(level, checkForeignPolicy, w, fix,
-			"%s %s/%s is not managed by Meshwright. It applies to the pods with the label %s, and %s.",
-			p.Kind, p.Namespace, p.Name, describePods(w.Workload), effect)
+	e.checkKeptPolicies(w, f)
+	if len(f.ForeignPolicies) == 0 {
+		return
 	}
 
 	var allows []intent.PolicyFacts
@@ -36,39 +28,81 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 	for _, p := range f.ForeignPolicies {
 		switch {
 		case p.Kind == "RequestAuthentication":
-			add(response.LevelWarning, p, importIt, "may change which tokens are valid")
+			e.addForeignPolicy(response.LevelWarning, w, p, "Check that it trusts only the issuers that you intend.",
+				"may change which tokens are valid")
 		case p.Kind == "PeerAuthentication":
-			add(response.LevelUnknown, p, importIt, "may override the mutual TLS mode")
+			e.checkPeerAuthentication(w, p, declared)
 		case p.Action != "ALLOW":
 			if mayMatch(p, declared) || mayMatch(p, w.openPorts) {
-				add(response.LevelUnknown, p, importIt, "may refuse declared calls")
+				e.addUnlessKept(response.LevelUnknown, w, p, "may refuse declared calls")
 			}
 		case !w.isEnforced && !f.HasManagedAllow:
 			allows = append(allows, p)
 		case !mayMatch(p, declared): // the pods already refuse whatever no policy allows
 		case w.isEnforced:
-			add(response.LevelError, p, replaceOrImport,
+			e.addUnlessKept(response.LevelError, w, p,
 				"may allow callers that no intent allows, while the service's clients may make calls that the policy would refuse",
 			).onlyAllows = true
 		default:
-			add(response.LevelUnknown, p, keepIt, "may allow calls that Meshwright's policies refuse, and the reverse").onlyAllows = true
+			e.addUnlessKept(response.LevelUnknown, w, p, "may allow calls that Meshwright's policies refuse, and the reverse").onlyAllows = true
 		}
 	}
-	if len(allows) == 0 {
-		return
+	if len(allows) > 0 {
+		e.checkOnlyAllows(w, allows, ports)
+	}
+}
+
+// checkOnlyAllows checks pods whose intents admit every caller, but which accept only the calls that the foreign policies in
+// allows match. ports is the result of [checks.policyPorts].
+func (e *checks) checkOnlyAllows(w *workload, allows []intent.PolicyFacts, ports [][]int) {
+	isMeantToRefuse := slices.ContainsFunc(w.kept, v1.KeptPolicy.Allows)
+	isShutOff := func(numbers []int) bool {
+		return !slices.ContainsFunc(allows, func(p intent.PolicyFacts) bool { return mayMatch(p, numbers) })
+	}
+	if slices.ContainsFunc(ports, isShutOff) {
+		e.addForeignPolicy(response.LevelError, w, allows[0],
+			"If the pods should accept calls, admit their callers with an ALLOW policy, or as the clients of a service with `authorization: clients`.",
+			"refuses their calls, because no ALLOW policy covers their ports")
 	}
 
-	// The pods should accept every caller, but now accept only the calls that these policies allow.
-	for _, numbers := range ports {
-		switch i := slices.IndexFunc(allows, func(p intent.PolicyFacts) bool { return mayMatch(p, numbers) }); {
-		case i < 0:
-			add(response.LevelError, allows[0],
-				"If the pods should accept calls, admit their callers with an ALLOW policy, or as the clients of a service with `authorization: clients`.",
-				"refuses their calls, because no ALLOW policy covers their ports")
-		case !slices.ContainsFunc(allows, func(p intent.PolicyFacts) bool { return alwaysMatches(p, numbers) }):
-			add(response.LevelUnknown, allows[i], keepIt, "may refuse declared calls")
+	for _, p := range allows {
+		decidesPort := func(numbers []int) bool {
+			isOpen := slices.ContainsFunc(allows, func(other intent.PolicyFacts) bool { return alwaysMatches(other, numbers) })
+			return mayMatch(p, numbers) && (!isOpen || isMeantToRefuse)
+		}
+		if slices.ContainsFunc(ports, decidesPort) {
+			e.addUnlessKept(response.LevelUnknown, w, p, "decides which calls they accept")
 		}
 	}
+}
+
+// addUnlessKept adds a finding about an AuthorizationPolicy, which has level unless the workload keeps the policy.
+func (e *checks) addUnlessKept(level response.Level, w *workload, p intent.PolicyFacts, effect string) *finding {
+	// Deleting a policy that refuses calls would allow them, so only an enforced service's ALLOW policy may be deleted.
+	fix := w.adviseOnListing(p)
+	switch listing := w.listingOf(p); {
+	case listing == listed:
+		level = response.LevelInfo
+		effect = "is listed in keptPolicies"
+		fix = ""
+	case listing == changed:
+		fix = w.adviseOnChange(p)
+	case listing == unverifiable || !p.Entry().Allows() || w.gateway != nil:
+	case w.isEnforced:
+		fix = "If the clients replace the policy, remove it from its chart: see `meshwright help tasks/init`. " + fix
+	default:
+		fix = "If clients are to replace the policy, leave it until they are enforced: see `meshwright help tasks/init`. " + fix
+	}
+	return e.addForeignPolicy(level, w, p, fix, effect)
+}
+
+func (e *checks) addForeignPolicy(level response.Level, w *workload, p intent.PolicyFacts, fix, effect string) *finding {
+	f := e.add(level, checkForeignPolicy, w, fix,
+		"%s %s/%s is not managed by Meshwright. It applies to the pods with the label %s, and %s.",
+		p.Kind, p.Namespace, p.Name, describePods(w.Workload), effect)
+	f.detail = p.Kind + " " + p.Namespace + "/" + p.Name
+	f.isAboutRules = p.Kind == authorizationPolicy
+	return f
 }
 
 // mayMatch reports whether an AuthorizationPolicy can match a request to any of ports.

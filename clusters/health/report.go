@@ -40,9 +40,10 @@ type finding struct {
 	call     *failedCall     // only for checkFailedCalls
 	route    *routeEffect    // only for checkForeignRouting and checkAutoMTLS
 
-	isTotal    bool // all pods of the workload, or all destinations of a route, are affected
-	onlyAllows bool // the problem can let a forbidden call through, but can't fail an allowed call
-	isGuess    bool // the finding is wrong if other clusters reach the gateway
+	isTotal      bool // all pods of the workload, or all destinations of a route, are affected
+	onlyAllows   bool // the problem can let a forbidden call through, but can't fail an allowed call
+	isAboutRules bool // the finding doesn't affect a call for which the rules of the pods' policies are evaluated
+	isGuess      bool // the finding is wrong if other clusters reach the gateway
 }
 
 // healthOfLevel maps the levels that affect health to the state that they cause.

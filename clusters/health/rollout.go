@@ -49,12 +49,15 @@ func (r *Report) hash(f *finding) uint32 {
 }
 
 // RolloutCondition returns the health of a rollout's change on this cluster. It ignores problems that existed
-// before the change, problems with other projects' pods, and apps that have yet to be deployed or deleted. Failed
-// calls are left to [Evaluator.RolloutCalls].
+// before the change, problems with other projects' pods, apps that have yet to be deployed or deleted, and foreign
+// policies that can only admit more. Failed calls are left to [Evaluator.RolloutCalls].
 func (r *Report) RolloutCondition(rollout *intent.RolloutSpec) response.Condition {
 	return r.condition(func(f *finding) bool {
 		ignored := []*check{checkDuplicateAgent, checkPlacement, checkNoPods, checkFailedCalls}
 		if rollout.IsKnownProblem(r.hash(f)) || slices.Contains(ignored, f.check) {
+			return false
+		}
+		if f.check == checkForeignPolicy && f.onlyAllows { // the user removes a converted policy only after the rollout
 			return false
 		}
 		if f.isAboutApp() && !rollout.HasProject(f.workload.group.Project()) {

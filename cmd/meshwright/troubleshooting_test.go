@@ -56,6 +56,7 @@ var symptoms = []symptom{
 	{section: "A cluster is `Degraded`", row: "`ProxySync`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ProxyRejection`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ForeignPolicy`", provokedBy: "clusters/health TestFindings"},
+	{section: "A cluster is `Degraded`", row: "`KeptPolicy`", provokedBy: "clusters/health TestKeptPolicies"},
 	{section: "A cluster is `Degraded`", row: "`ForeignWaypoint`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ForeignRouting`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`AutoMTLS`", provokedBy: "clusters/health TestFindings"},

@@ -22,6 +22,7 @@ type inboundSpec struct {
 	TargetPort      int               `json:"targetPort,omitempty"`
 	Ports           []v1.ServicePort  `json:"ports,omitempty"` // without the first port
 	OpenPorts       []int             `json:"openPorts,omitempty"`
+	KeptPolicies    []v1.KeptPolicy   `json:"keptPolicies,omitempty"`
 	GlobalName      string            `json:"globalName,omitempty"`
 	ExternalSupport bool              `json:"externalSupport,omitempty"`
 	ExternalName    string            `json:"externalName,omitempty"`
@@ -78,6 +79,7 @@ func newInboundSpec(s *v1.ServiceSpec) *inboundSpec {
 		AppLabel:        intent.FormatLabels(s.Labels),
 		ServiceName:     s.ServiceName,
 		OpenPorts:       s.OpenPorts,
+		KeptPolicies:    s.KeptPolicies,
 		GlobalName:      s.GlobalName,
 		ExternalSupport: s.IsExposed(),
 		ServiceMesh:     "istio",
@@ -162,6 +164,7 @@ func (in *inboundSpec) service(v *field.Violations) *v1.ServiceSpec {
 		ServiceName:          in.ServiceName,
 		Ports:                slices.Insert(in.Ports, 0, first),
 		OpenPorts:            in.OpenPorts,
+		KeptPolicies:         in.KeptPolicies,
 		GlobalName:           in.GlobalName,
 		Headless:             in.Headless,
 		Scope:                in.Scope,

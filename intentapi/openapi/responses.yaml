@@ -765,6 +765,7 @@ Cause:
     - BypassesWaypoint
     - Quarantined
     - RawPolicy
+    - ForeignPolicy
     - Outdated
     - DependsOnRequest
     - NeedsToken
@@ -787,7 +788,6 @@ Cause:
     - TrustDomain
     - ServiceAccount
     - ProxyOutOfSync
-    - ForeignPolicy
     - ForeignRouting
     - WrongLabels
     - CAExpired
@@ -847,6 +847,8 @@ Cause:
 
     - `RawPolicy`: a policy from an Istio resource or a generator determines the verdict.
 
+    - `ForeignPolicy`: a security policy from another source determines the verdict, or may change it.
+
     - `Outdated`: a cluster lacks a change that reverses the verdict.
 
     - `DependsOnRequest`: the query specifies no method and path.
@@ -890,8 +892,6 @@ Cause:
     - `ServiceAccount`: the service account of the pods at one end differs from their intent.
 
     - `ProxyOutOfSync`: a proxy on the path has not received its configuration, or rejects it.
-
-    - `ForeignPolicy`: a security policy from another source applies.
 
     - `ForeignRouting`: a VirtualService, DestinationRule, Sidecar or Gateway from another source changes the call.
 

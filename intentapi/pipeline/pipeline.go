@@ -53,6 +53,7 @@ var warners = []func(context.Context, *write) ([]warning.Warning, error){
 	warnOfUnencryptedKeys,
 	warnOfRevert,
 	warnOfHeldRevocations,
+	warnOfKeptPolicies,
 	warnOfRestoredAccess,
 	warnOfRevokedSets,
 	warnOfDrift,

@@ -3,6 +3,8 @@ package pipeline
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -197,6 +199,36 @@ func warnOfExpiredCertificates(_ context.Context, w *write) (out []warning.Warni
 				out = append(out, warning.New(warning.CertificateExpiring, c.Path, message).WithSubject(document.Name(c.Path)))
 			}
 		}
+	}
+	return out, nil
+}
+
+// warnOfKeptPolicies returns a warning for each service whose kept ALLOW policies may still admit a client that the write revokes or narrows.
+func warnOfKeptPolicies(_ context.Context, w *write) (out []warning.Warning, _ error) {
+	keptAllows := func(service intent.Path) (names []string) {
+		if o := w.diff.New.Get(service); o != nil {
+			for _, p := range o.ServiceSpec().KeptPolicies {
+				if p.Allows() && !slices.Contains(names, p.Name) {
+					names = append(names, p.Name)
+				}
+			}
+		}
+		return names
+	}
+	changes := slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool {
+		return c.Path.Kind() != intent.KindGroup && keptAllows(c.Path.Service()) == nil
+	})
+
+	clients := map[intent.Path][]string{} // by service
+	for _, p := range rules.RevokedAccess(w.diff.Old, w.diff.New, changes) {
+		if p.Kind() == intent.KindClient && keptAllows(p.Service()) != nil {
+			clients[p.Service()] = append(clients[p.Service()], p.Name())
+		}
+	}
+	for _, service := range slices.Sorted(maps.Keys(clients)) {
+		out = append(out, warning.About(warning.KeptPolicyMayAllow, service, fmt.Sprintf(
+			"this change revokes calls of %s, but an ALLOW policy that the service keeps (%s) may still admit them: check with `meshwright why --callers %s`",
+			strings.Join(clients[service], ", "), strings.Join(keptAllows(service), ", "), document.FullName(service))))
 	}
 	return out, nil
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 )
@@ -27,6 +29,40 @@ func TestClusterDrainWarning(t *testing.T) {
 		got := warning.Strings(h.mustSubmit(Options{DryRun: step.dryRun}, fleettest.PutOp(t, fleettest.ClusterPath(0), spec, "index", "0")).Warnings)
 		if !slices.Equal(got, step.want) {
 			t.Errorf("%s: got %q, want %q", step.name, got, step.want)
+		}
+	}
+}
+
+// TestKeptPolicyWarning grants, narrows and revokes a client's calls.
+func TestKeptPolicyWarning(t *testing.T) {
+	for action, wantsWarnings := range map[v1.Action]bool{v1.Allow: true, v1.Deny: false} {
+		h := newHub(t)
+		spec := fleettest.ServiceSpec(0)
+		spec.KeptPolicies = []v1.KeptPolicy{{Name: "viewer", Action: action}, {Name: "viewer", Action: action, Digest: "0123456789abcdef"}}
+		revoke := intent.Op{Method: intent.Delete, Path: service + "/clients/till"}
+		for _, step := range []struct {
+			name            string
+			op              intent.Op
+			dryRun, revokes bool
+		}{
+			{"the list", fleettest.PutOp(t, service, spec), false, false},
+			{"a new client", fleettest.PutOp(t, revoke.Path, fleettest.ClientSpec()), false, false},
+			{"a preview of its revocation", revoke, true, true},
+			{"its first rule", fleettest.PutOp(t, revoke.Path+"/rules/get", fleettest.ClientRuleSpec("GET")), false, true},
+			{"another rule", fleettest.PutOp(t, revoke.Path+"/rules/put", fleettest.ClientRuleSpec("PUT")), false, false},
+			{"a deleted rule", intent.Op{Method: intent.Delete, Path: revoke.Path + "/rules/put"}, false, true},
+		} {
+			var want []string
+			if step.revokes && wantsWarnings {
+				want = []string{"service p/g0/in0: this change revokes calls of till, but an ALLOW policy that the service keeps (viewer) " +
+					"may still admit them: check with `meshwright why --callers p/g0/in0`"}
+			}
+			warnings := slices.DeleteFunc(h.mustSubmit(Options{DryRun: step.dryRun}, step.op).Warnings, func(w warning.Warning) bool {
+				return w.Name != warning.KeptPolicyMayAllow
+			})
+			if got := warning.Strings(warnings); !slices.Equal(got, want) {
+				t.Errorf("%s, with a kept %s: got %q, want %q", step.name, action, got, want)
+			}
 		}
 	}
 }

@@ -161,7 +161,12 @@ func TestClassHasEveryField(t *testing.T) {
 		// A cluster whose objects contain these values has a class of its own, and a service's class includes its scope.
 		[]string{"spec.Network", "spec.Region", "spec.Zone", "spec.Gateways.Addresses", "spec.DNS.Provider", "spec.DNS.Zone"},
 		// No unit reads these.
-		[]string{"spec.IsTrustDomainAssumed", "spec.ConfigSourceHosts", "spec.AllowUnauthenticated", "spec.Probes"},
+		[]string{
+			"spec.IsTrustDomainAssumed",
+			"spec.Gateways.KeptPolicies.Name", "spec.Gateways.KeptPolicies.Namespace", "spec.Gateways.KeptPolicies.Action",
+			"spec.Gateways.KeptPolicies.Digest",
+			"spec.ConfigSourceHosts", "spec.AllowUnauthenticated", "spec.Probes",
+		},
 		[]string{"spec.ReportFailedCalls", "spec.FailedCallsAddress"},
 		// A retired cluster has no units.
 		[]string{"spec.Retired"},

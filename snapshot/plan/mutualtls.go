@@ -19,6 +19,24 @@ type MutualTLS struct {
 	Origins    []intent.Path // the services with a sidecar that select the pods
 }
 
+// A TLSDemand is what one service requires of the connections to its pods. A port that any service of the pods closes stays closed.
+type TLSDemand struct {
+	IsMutual     bool     // the pods must require mutual TLS on the ports that no service opens
+	Closed, Open []string // the service's pod ports that refuse plaintext, and that accept it; without its openPorts
+}
+
+// TLSDemandOf returns the demand of a service that has a sidecar.
+func TLSDemandOf(st *state.State, svc *intent.Object) TLSDemand {
+	spec := svc.ServiceSpec()
+	d := TLSDemand{IsMutual: spec.EffectiveTLSMode() == v1.TLSIstioMutual && !spec.IsAudited()}
+	if ports := TargetPorts(spec.AllPorts()); d.IsMutual && !AdmitsPlaintextClient(st, svc) {
+		d.Closed = ports
+	} else {
+		d.Open = ports
+	}
+	return d
+}
+
 // planMutualTLS returns the mutual TLS settings for a service's pods. A port requires mutual TLS if any service
 // that uses the port requires it. A port that no service uses or leaves open requires it if any service of the
 // pods does. An audited service requires nothing and gets no policy, because its policy would override a
@@ -40,18 +58,14 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 	m := &MutualTLS{}
 	var closed, open []string
 	for _, o := range p.podServices() {
-		spec := o.ServiceSpec()
-		if !spec.HasSidecar() {
+		if !o.ServiceSpec().HasSidecar() {
 			continue
 		}
+		d := TLSDemandOf(p.state, o)
 		m.Origins = append(m.Origins, o.Path)
-		isMutual := spec.EffectiveTLSMode() == v1.TLSIstioMutual && !spec.IsAudited()
-		m.IsRequired = m.IsRequired || isMutual
-		if ports := TargetPorts(spec.AllPorts()); isMutual && !AdmitsPlaintextClient(p.state, o) {
-			closed = append(closed, ports...)
-		} else {
-			open = append(open, ports...)
-		}
+		m.IsRequired = m.IsRequired || d.IsMutual
+		closed = append(closed, d.Closed...)
+		open = append(open, d.Open...)
 	}
 	if !m.IsRequired {
 		return m

@@ -24,11 +24,34 @@ func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.Pol
 	hasAllow := false
 	for _, p := range seen.ForeignPolicies {
 		if applies(p) {
+			selector := newSelector(p.Selector)
+			missesPod := slices.ContainsFunc(t.pods, func(o *pod) bool { return !selector.selects(o) })
+			p.IsPartial = p.IsPartial || (missesPod && p.Action != "")
 			out = append(out, p.PolicyFacts)
 			hasAllow = hasAllow || p.Action == "ALLOW"
 		}
 	}
 	return distinct(out), hasAllow && slices.ContainsFunc(seen.ManagedAllows, applies)
+}
+
+// rulesFacts returns the value of [intent.KubernetesFacts.Rules].
+func rulesFacts(workloads []intent.WorkloadFacts, seen istiod.Observation) (out []intent.RulesFacts) {
+	unsent := map[string][]byte{} // by digest
+	for _, p := range seen.ForeignPolicies {
+		unsent[p.Digest] = p.Rules
+	}
+	room := intent.MaxAllRulesBytes
+	for _, w := range workloads {
+		for _, p := range w.ForeignPolicies {
+			spec := unsent[p.Digest]
+			if spec != nil && len(spec) <= min(room, intent.MaxRulesBytes) && len(out) < intent.MaxFactWorkloads {
+				out = append(out, intent.RulesFacts{Digest: p.Digest, Spec: spec})
+				room -= len(spec)
+				delete(unsent, p.Digest)
+			}
+		}
+	}
+	return out
 }
 
 func isRootNamespace(namespace string, seen istiod.Observation) bool {

@@ -1,6 +1,9 @@
 package facts
 
 import (
+	"slices"
+	"strconv"
+	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -58,5 +61,45 @@ func TestMTLSDisabledBy(t *testing.T) {
 		if got := mtlsDisabledBy("shop", seen); got != want {
 			t.Errorf("%s: got %q, want %q", policies, got, want)
 		}
+	}
+}
+
+func TestPartialPolicy(t *testing.T) {
+	target := policyTarget{
+		Workload: intent.Workload{Namespace: "shop", Selector: "app=web", Service: "web"},
+		pods: slices.Concat(summarize[podObject](t, "metadata: {labels: {app: web, version: v1}}"),
+			summarize[podObject](t, "metadata: {labels: {app: web, version: v2}}")),
+	}
+	for key, value := range map[string]string{"app": "web", "version": "v1"} {
+		policy := istiod.Policy{PolicyFacts: intent.PolicyFacts{Namespace: "shop", Action: "DENY"}, Selector: map[string]string{key: value}}
+		if got, _ := target.foreignPolicies(istiod.Observation{ForeignPolicies: []istiod.Policy{policy}}); got[0].IsPartial != (key == "version") {
+			t.Errorf("with the selector %v, got %+v", policy.Selector, got)
+		}
+	}
+}
+
+// TestRulesFacts checks that rules are sent once, only for the workloads, and within the limits.
+func TestRulesFacts(t *testing.T) {
+	var seen istiod.Observation
+	var applying []intent.PolicyFacts
+	for i, size := range append([]int{1, intent.MaxRulesBytes + 1}, slices.Repeat([]int{intent.MaxRulesBytes}, 10)...) {
+		p := istiod.Policy{PolicyFacts: intent.PolicyFacts{Digest: strconv.Itoa(i)}, Rules: make([]byte, size)}
+		seen.ForeignPolicies = append(seen.ForeignPolicies, p)
+		applying = append(applying, p.PolicyFacts)
+	}
+	k := &intent.KubernetesFacts{Workloads: []intent.WorkloadFacts{{ForeignPolicies: applying[1:3]}, {ForeignPolicies: applying[2:]}}}
+	k.Rules = rulesFacts(k.Workloads, seen)
+	var digests string
+	for _, r := range k.Rules {
+		digests += r.Digest
+	}
+	if digests != "23456789" {
+		t.Errorf("the rules have the digests %s", digests)
+	}
+
+	// Health needs the other facts, and not the rules.
+	k.OtherServices = slices.Repeat([]string{strings.Repeat("x", 200)}, intent.MaxFactWorkloads)
+	if _, err := Encode(&intent.ClusterFacts{Kubernetes: k}); err != nil || k.Rules != nil || k.OmitsServices {
+		t.Errorf("a large report has %d rules and %d Services: %v", len(k.Rules), len(k.OtherServices), err)
 	}
 }

@@ -190,6 +190,7 @@ func (r *Reader) addKubernetesFacts(
 		}
 	}
 	r.proxies.prune(now)
+	k.Rules = rulesFacts(k.Workloads, seen)
 	k.Routing = c.routingFacts(seen)
 	if !intent.IsRoutingWithinLimits(k.Routing) {
 		k.Routing = nil
@@ -237,12 +238,16 @@ func errorText(err error) string {
 	return fmt.Sprintf("%.400s", sourceAddress.ReplaceAllString(strings.ReplaceAll(err.Error(), "\n", "; "), ""))
 }
 
-// Encode returns f as CBOR. If the result would exceed the hub's size limit, it truncates the lists of other
-// Services first, then the routing objects, then the failed calls, and then the workloads.
+// Encode returns f as CBOR. If the result would exceed the hub's size limit, it drops the rules of foreign policies first.
+// It then truncates the lists of other Services, then the routing objects, then the failed calls, and then the workloads.
 func Encode(f *intent.ClusterFacts) ([]byte, error) {
 	errs := slices.Clip(f.Errors)
 	for {
 		data, err := intent.CBOREncoding.Marshal(f)
+		if k := f.Kubernetes; len(data) > intent.MaxFactsBytes && k != nil && len(k.Rules) > 0 {
+			k.Rules = nil
+			continue
+		}
 		if k := f.Kubernetes; len(data) > intent.MaxFactsBytes && k != nil && len(k.OtherServices)+len(k.Unplaced) > 0 {
 			k.OtherServices = k.OtherServices[:len(k.OtherServices)/2]
 			k.Unplaced = k.Unplaced[:len(k.Unplaced)/2]

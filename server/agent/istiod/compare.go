@@ -89,6 +89,7 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 	var policies []Policy
 	var routing []RoutingObject
 	managed := allowTargets{}
+	modes := namespaceModes{}
 	var checksum uint64
 	err = i.pages.eachObject(ctx, func(o Object) {
 		group, _, _ := strings.Cut(o.APIVersion, "/")
@@ -103,8 +104,9 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 		if r, ok := parseRoutingObject(target.Snapshot, t, &o, !isForeign); ok {
 			routing = append(routing, r)
 		}
+		modes.add(t, &o)
 		if isForeign {
-			if policy, ok := parsePolicy(t, &o); ok {
+			if policy, ok := parseForeignPolicy(t, &o); ok {
 				policies = append(policies, policy)
 			}
 			return
@@ -131,6 +133,7 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 	i.fields = fields
 	i.extraneous = extraneous
 	i.policies = policies
+	i.modes = modes
 	i.checksum = checksum
 	i.managed = nil
 	i.routing = nil

@@ -58,14 +58,18 @@ func (r *Reader) observe(ctx context.Context, asked []*istiod, proxies map[strin
 		out.Err = errors.New("the agent was started without --istiod")
 	}
 	for _, i := range asked {
-		out.ForeignPolicies = append(out.ForeignPolicies, i.policies...)
-		out.Routing = append(out.Routing, i.routing...)
-		out.ManagedAllows = slices.AppendSeq(out.ManagedAllows, maps.Values(i.managed))
-		if c, err := i.readMeshConfig(ctx); err != nil {
+		c, err := i.readMeshConfig(ctx)
+		if err != nil {
 			out.Err = errors.Join(out.Err, fmt.Errorf("istiod at %s: %w", i.address, err))
 		} else {
 			out.Meshes = append(out.Meshes, c)
 		}
+
+		for _, p := range i.policies {
+			out.ForeignPolicies = append(out.ForeignPolicies, i.modes.inherit(p, c.RootNamespace))
+		}
+		out.Routing = append(out.Routing, i.routing...)
+		out.ManagedAllows = slices.AppendSeq(out.ManagedAllows, maps.Values(i.managed))
 	}
 	return out
 }

@@ -43,14 +43,42 @@ func TestObservation(t *testing.T) {
 		object(authorization, `"istio.io/dry-run":"true"`, "")+object("PeerAuthentication", "", ""))
 
 	want := istiod.Observation{
-		Version:         compareTarget(t, target, recorded).Observation.Version, // objects that Meshwright does not manage don't affect the version
-		Proxies:         map[string]istiod.ProxyStatus{"web-1.shop": {IsSynced: true}, "web-2.shop": {}},
-		Meshes:          []istiod.MeshConfig{{Release: "unknown", CA: istiod.CA{RootExpiry: time.Unix(1.8e9, 0)}}},
-		ForeignPolicies: []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Kind: authorization, Namespace: "shop", Name: "x", Action: "ALLOW", HasRules: true, IsUnconditional: true}}},
-		ManagedAllows:   []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Namespace: "shop"}}}, // the extraneous policy
+		Version: compareTarget(t, target, recorded).Observation.Version, // objects that Meshwright does not manage don't affect the version
+		Proxies: map[string]istiod.ProxyStatus{"web-1.shop": {IsSynced: true}, "web-2.shop": {}},
+		Meshes:  []istiod.MeshConfig{{Release: "unknown", CA: istiod.CA{RootExpiry: time.Unix(1.8e9, 0)}}},
+		ForeignPolicies: []istiod.Policy{{
+			PolicyFacts: intent.PolicyFacts{Kind: authorization, Namespace: "shop", Name: "x", Action: "ALLOW", HasRules: true, IsUnconditional: true, Digest: "28b437499a16b778"},
+			Rules:       []byte(`{"rules":[{}]}`),
+		}},
+		ManagedAllows: []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Namespace: "shop"}}}, // the extraneous policy
 	}
 	if diff := cmp.Diff(want, compareTarget(t, target, livedIn).Observation); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// TestInheritedMode has a PeerAuthentication that sets the mode of only one port.
+func TestInheritedMode(t *testing.T) {
+	target := istiod.Target{Snapshot: istiodtest.ReadSnapshot(t, "testdata/sent.yaml")}
+	recorded := recordedPages(t, target.Snapshot)
+	recorded["/debug/mesh"], recorded["/metrics"] = `{"rootNamespace":"root"}`, ""
+	object := func(namespace, year, spec string) string {
+		return `{"kind":"PeerAuthentication","apiVersion":"security.istio.io/v1","metadata":{"namespace":"` + namespace + `","name":"p` + year +
+			`","creationTimestamp":"` + year + `-01-01T00:00:00Z"},"spec":{` + spec + `}},`
+	}
+	const strict, disabled = `"mtls":{"mode":"STRICT"}`, `"mtls":{"mode":"DISABLE"}`
+	onPort := object("books", "2020", `"selector":{"matchLabels":{"app":"a"}},"portLevelMtls":{"90":{"mode":"PERMISSIVE"},"91":{}}`)
+	for others, want := range map[string]string{
+		object("other", "2021", strict):                                     "PERMISSIVE",
+		object("root", "2021", strict):                                      "STRICT",
+		object("root", "2021", strict) + object("books", "2022", disabled):  "DISABLE",
+		object("books", "2022", disabled) + object("books", "2021", strict): "STRICT",
+		object("books", "2021", "") + object("books", "2022", strict):       "PERMISSIVE",
+	} {
+		got := compareTarget(t, target, recorded.with("/debug/configz", "[", "["+onPort+others)).Observation.ForeignPolicies[0]
+		if diff := cmp.Diff([]intent.PortMode{{Port: 90, Mode: "PERMISSIVE"}}, got.PortModes); diff != "" || got.Mode != want {
+			t.Errorf("beside %s, the mode is %s, want %s\n%s", others, got.Mode, want, diff)
+		}
 	}
 }
 

@@ -169,6 +169,7 @@ type Object struct {
 		Annotations                      map[string]string
 		Labels                           struct {
 			ClosingPolicy string `json:"meshwright.io/closing-policy"` // see [resource.ClosingPolicyLabel]
+			Revision      string `json:"istio.io/rev"`
 		}
 	}
 	Spec json.RawMessage

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -19,6 +21,8 @@ type Policy struct {
 	// NamespaceMode is the mutual TLS mode of a PeerAuthentication without a selector, such as STRICT. It is "" for all
 	// other policies.
 	NamespaceMode string
+	// Rules is the [intent.RulesFacts.Spec] of a foreign AuthorizationPolicy.
+	Rules []byte
 }
 
 // A TargetRef names an object to which a policy is attached.
@@ -33,6 +37,8 @@ func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 		Action     string
 		MTLS       struct{ Mode string }
 		Rules      []rule
+
+		PortLevelMTLS map[int]struct{ Mode string }
 	}
 	if !t.IsSecurityPolicy() {
 		return Policy{}, false
@@ -58,7 +64,49 @@ func parsePolicy(t *resource.Type, o *Object) (Policy, bool) {
 		p.NamespaceMode = spec.MTLS.Mode
 		return p, p.NamespaceMode != ""
 	}
+	p.Mode = spec.MTLS.Mode
+	for _, port := range slices.Sorted(maps.Keys(spec.PortLevelMTLS)) {
+		if mode := spec.PortLevelMTLS[port].Mode; mode != "" && len(p.PortModes) < intent.MaxFactValues {
+			p.PortModes = append(p.PortModes, intent.PortMode{Port: port, Mode: mode})
+		}
+	}
 	return p, true
+}
+
+// parseForeignPolicy is like [parsePolicy], but also returns the rules of an AuthorizationPolicy.
+func parseForeignPolicy(t *resource.Type, o *Object) (Policy, bool) {
+	p, ok := parsePolicy(t, o)
+	if ok && t.ID == resource.AuthorizationPolicy {
+		p.Digest, p.Rules = resource.PolicyRules(o.Spec)
+		p.IsPartial = len(p.TargetRefs) > 0 || o.Metadata.Labels.Revision != ""
+	}
+	return p, ok
+}
+
+// namespaceModes collects the oldest PeerAuthentication without a selector in each namespace, from any source.
+type namespaceModes map[string]namespaceMode
+
+type namespaceMode struct {
+	mode      string // "" if the policy inherits the mesh's mode
+	createdAt time.Time
+}
+
+func (m namespaceModes) add(t *resource.Type, o *Object) {
+	if t.ID != resource.PeerAuthentication {
+		return
+	}
+	known, isKnown := m[o.Metadata.Namespace]
+	if p, _ := parsePolicy(t, o); len(p.Selector) == 0 && (!isKnown || o.Metadata.CreationTimestamp.Before(known.createdAt)) {
+		m[o.Metadata.Namespace] = namespaceMode{p.NamespaceMode, o.Metadata.CreationTimestamp}
+	}
+}
+
+// inherit returns p with the mode that it inherits, if it is a PeerAuthentication with a selector and without a mode.
+func (m namespaceModes) inherit(p Policy, rootNamespace string) Policy {
+	if p.Kind == "PeerAuthentication" && len(p.Selector) > 0 {
+		p.Mode = cmp.Or(p.Mode, m[p.Namespace].mode, m[rootNamespace].mode, "PERMISSIVE")
+	}
+	return p
 }
 
 // A rule is a rule of an AuthorizationPolicy.

@@ -87,9 +87,10 @@ type istiod struct {
 	ca            CA
 	metricsReadAt time.Time
 
-	target     Target          // the target that this istiod's objects were last compared with
-	checksum   uint64          // the checksum of its objects from Meshwright
-	policies   []Policy        // the policies that Meshwright does not manage
+	target     Target   // the target that this istiod's objects were last compared with
+	checksum   uint64   // the checksum of its objects from Meshwright
+	policies   []Policy // the policies that Meshwright does not manage
+	modes      namespaceModes
 	managed    allowTargets    // see [Observation.ManagedAllows]
 	routing    []RoutingObject // see [Observation.Routing]
 	readAt     time.Time

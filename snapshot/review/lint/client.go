@@ -119,7 +119,8 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 			out = append(out, plan.Problem{Name: warning.NoAllowRules, Intent: o.Path, Message: "the client has no allow rules, so all of its calls are refused: list its calls in allow, or remove allow to permit all calls"})
 		}
 	}
-	needsClient := hasNoClient(st, service) && !isForPeersOnly(st, service)
+	keepsAllowPolicy := slices.ContainsFunc(service.ServiceSpec().KeptPolicies, v1.KeptPolicy.Allows)
+	needsClient := hasNoClient(st, service) && !isForPeersOnly(st, service) && !keepsAllowPolicy
 	if isExposed := service.ServiceSpec().IsExposed(); !isExposed && needsClient && len(st.ServerClusters(service)) > 0 {
 		out = append(out, plan.Problem{Name: warning.NoClients, Intent: service.Path, Message: "the service has no clients, so all calls from inside the mesh are refused: declare a client, or set authorization to audit or open"})
 	} else if isExposed && st.RestrictsAddresses(service) && len(st.ClientsWithCIDRs(service.Path)) == 0 {

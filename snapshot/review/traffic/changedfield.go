@@ -18,7 +18,8 @@ import (
 // nothing about a document that the reader may not read.
 var (
 	// A service's other ports have their own calls and notes, and so have its replicas and its per-cluster names.
-	serviceExceptions = []string{"ports", "openPorts", "callsBetweenReplicas", "perClusterNames", "emco"}
+	// Nothing is generated from keptPolicies.
+	serviceExceptions = []string{"ports", "openPorts", "callsBetweenReplicas", "perClusterNames", "keptPolicies", "emco"}
 	// These fields of a service apply only to callers outside the mesh.
 	exposureFields = []string{"expose", "outsideCallers"}
 
@@ -220,7 +221,8 @@ func changedRecordsOf(changes []state.Change) map[string]recordChange {
 			dns:      changedFields("dns", old.DNS, next.DNS),
 		}
 		for _, g := range slices.Concat(old.Gateways, next.Gateways) {
-			if fields := changedFields("gateways."+string(g.Role), old.GatewaysOf(g.Role), next.GatewaysOf(g.Role)); fields != nil {
+			fields := changedFields("gateways."+string(g.Role), old.GatewaysOf(g.Role), next.GatewaysOf(g.Role), "keptPolicies")
+			if fields != nil {
 				record.gateways[g.Role] = fields
 			}
 		}
@@ -260,7 +262,7 @@ func compareValues(path string, before, after reflect.Value, exceptions []string
 		}
 	case kind == reflect.Slice && before.Len() == after.Len():
 		for i := range before.Len() {
-			fields = append(fields, compareValues(path, before.Index(i), after.Index(i), nil)...)
+			fields = append(fields, compareValues(path, before.Index(i), after.Index(i), exceptions)...)
 		}
 	case kind == reflect.Map && before.Len()+after.Len() == 0:
 	case !reflect.DeepEqual(before.Interface(), after.Interface()):

@@ -77,6 +77,9 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode v1.TLSMode, 
 		}
 	}
 
+	foreign, areKnown := t.foreignPolicies(server)
+	a.policies = append(a.policies, foreign...)
+
 	extensions := s.unevaluatedAtProxy(a.pods, true)
 	connection := a.acceptConnection(d, tlsMode)
 	if connection.Verdict == response.VerdictRefused {
@@ -86,6 +89,9 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode v1.TLSMode, 
 	var results []response.Hop
 	for _, q := range requests {
 		o := a.authorize(q)
+		if !areKnown {
+			o = a.doubtKeptPolicies(o)
+		}
 		if o.Verdict != response.VerdictRefused { // a NetworkPolicy can only refuse
 			o = unlessUnevaluated(o, a.unevaluatedNetworkPolicies())
 		}
@@ -267,7 +273,7 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 	case d.deny.truth == always:
 		by, name := a.ownerOf(&d.deny, q)
 		if d.deny.policy.isRaw() {
-			return refused(response.CauseRawPolicy, by, a.editFix("Narrow or remove the policy", by), "%s denies %s", name, q)
+			return refused(d.deny.policy.cause(), by, a.policyFix("Narrow or remove the policy", d.deny.policy), "%s denies %s", name, q)
 		}
 		return refused(response.CauseDenied, by,
 			a.editFix("Deny rules override allow rules, so narrow or remove the deny rule", by), "%s denies %s%s", name, q,
@@ -280,7 +286,7 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 	by, name := a.ownerOf(&d.allow, q)
 	switch sharing := a.sharingClause(by); {
 	case d.allow.policy.isRaw():
-		return allowed(response.CauseRawPolicy, by, "%s allows %s", name, q)
+		return allowed(d.allow.policy.cause(), by, "%s allows %s", name, q)
 	case sharing != "":
 		return allowed(response.CauseSharedIdentity, by, "%s allows %s%s", name, q, sharing)
 	case clientAbove(by) != "":
@@ -357,7 +363,7 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	}
 	isOfService := func(o object) bool { return !o.isRaw() && !o.closesNamespace() }
 	if first := d.restrictions[0]; !slices.ContainsFunc(d.restrictions, isOfService) {
-		return refused(response.CauseRawPolicy, first.unit, a.editFix("Add a rule to the policy", first.unit),
+		return refused(first.cause(), first.unit, a.policyFix("Add a rule to the policy", first),
 			"no rule in %s allows this call", first.title())
 	}
 

@@ -73,6 +73,9 @@ func Allows(st *state.State, q Question) bool {
 		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
 		Confirmed:      func(...intent.Path) map[intent.Path]Confirmation { return nil },
 		ExplainUnknown: func(intent.Path, intent.Revision) string { return "the cluster was not asked" },
+		Policies: func(_ *intent.Object, clusters ...intent.Path) []*ForeignPolicies { // a kept policy must not excuse a denial
+			return slices.Repeat([]*ForeignPolicies{{IsKnown: true}}, len(clusters))
+		},
 	})
 	in.latest = st
 	s, err := in.newSubject(&q)

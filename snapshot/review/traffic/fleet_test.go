@@ -318,7 +318,10 @@ func expandDependencies(all []Dependency) (out []string) {
 // reported for another. Add a new field to the key, or list it here if no verdict or route depends on it.
 func TestClusterKeyHasEveryField(t *testing.T) {
 	want := []string{
-		"spec.Network", "spec.IsTrustDomainAssumed", "spec.ConfigSourceHosts", "spec.DNS.Provider", "spec.DNS.Zone",
+		"spec.Network", "spec.IsTrustDomainAssumed",
+		"spec.Gateways.KeptPolicies.Name", "spec.Gateways.KeptPolicies.Namespace", "spec.Gateways.KeptPolicies.Action",
+		"spec.Gateways.KeptPolicies.Digest",
+		"spec.ConfigSourceHosts", "spec.DNS.Provider", "spec.DNS.Zone",
 		"spec.Retired", "spec.AllowUnauthenticated", "spec.Probes", "spec.ReportFailedCalls", "spec.FailedCallsAddress",
 	}
 	f := newFleet(nil, fleettest.NewMemoryStore().State())

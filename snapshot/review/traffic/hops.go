@@ -477,10 +477,10 @@ func (t *trace) divideServers(clusters []intent.Path, isNeeded bool) (classes []
 		classes = [][]intent.Path{{t.cluster}}
 	}
 	if t.assumed != nil {
-		return append(classes, t.refine([][]intent.Path{others}, t.assumed)...), 0
+		return append(classes, t.divideByPolicies(t.refine([][]intent.Path{others}, t.assumed))...), 0
 	}
 	divided, left := t.divideByAcknowledged(others)
-	return append(classes, divided...), len(left)
+	return append(classes, t.divideByPolicies(divided)...), len(left)
 }
 
 // arrive adds the hops on the destination cluster to the destination, and returns the deciding hop.
@@ -514,6 +514,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 	id := identity{trustDomain: clusterSpec(t.latest, t.cluster).TrustDomain, namespace: t.app.namespace, account: t.app.account}
 	clientMode := s.clientTLSMode(d.table, share.TLSMode, t.serviceIn(s.state), t.cluster, server, t.port)
 	to.Hops = append(to.Hops, t.enterPods(d, server, clientMode, id, seen)...)
+	_, leg.HasEvaluatedRules = t.foreignPolicies(server)
 	leg.Judge = func(trustDomain, account string) response.Hop {
 		copied := *t // its notes would be about another call
 		tlsMode := clientMode

@@ -29,6 +29,9 @@ type QueryContext struct {
 	// FactKeys returns a key for each of clusters. Examine has the same effect on calls from equivalent clusters
 	// that have equal keys. It may be nil.
 	FactKeys func(clusters ...intent.Path) map[intent.Path]string
+	// Policies returns the foreign policies of a service's pods for each of clusters. Clusters with the same policies share one
+	// value. It may be nil.
+	Policies func(service *intent.Object, clusters ...intent.Path) []*ForeignPolicies
 }
 
 // A Confirmation describes the configuration that a cluster has acknowledged.
@@ -57,6 +60,8 @@ type Leg struct {
 	IsFromGateway bool
 	// IsPending is true if the leg describes the call after all clusters have received the pending changes.
 	IsPending bool
+	// HasEvaluatedRules is true if the hops include the effect of the pods' [ForeignPolicies].
+	HasEvaluatedRules bool
 	// IsListed is true for a row of a list that groups the calling clusters by their outcome, which should not name them.
 	IsListed bool
 

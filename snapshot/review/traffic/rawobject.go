@@ -20,12 +20,21 @@ import (
 // An object is an Istio or Kubernetes object that a cluster receives.
 type object struct {
 	*resource.Config
-	unit     intent.Path // the Istio resource or generator result of a raw object; "" for a generated one
-	isHidden bool        // the user may not see its name
-	doubt    string      // why it may not apply to the pods in question; "" if it does
+	unit      intent.Path // the Istio resource or generator result of a raw object; "" for a generated one
+	isForeign bool        // a cluster has reported it, and unit is the service to which it applies
+	isHidden  bool        // the user may not see its name
+	doubt     string      // why it may not apply to the pods in question; "" if it does
 }
 
 func (o object) isRaw() bool { return o.unit != "" }
+
+// cause returns the cause of a verdict that a raw policy determines.
+func (o object) cause() response.Cause {
+	if o.isForeign {
+		return response.CauseForeignPolicy
+	}
+	return response.CauseRawPolicy
+}
 
 // title names the object for the reader.
 func (o object) title() string {

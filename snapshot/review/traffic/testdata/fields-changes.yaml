@@ -294,3 +294,6 @@
   given: {db.expose: {}, db.clients.2: {name: office, cidrs: [203.0.113.0/24]}, dc.gateways.1.tcpPorts: [{port: 5432, targetPort: 5432}]}
 - set: {site.port: 8080, site.protocol: HTTP, site.targetPort: 8080, site.ports: null}
   given: {site.port: null, site.targetPort: null, site.protocol: null, site.ports: [{port: 8080, protocol: HTTP, targetPort: 8080}, {port: 9090, protocol: HTTP, targetPort: 9090}]}
+- set: {catalog.keptPolicies.0: {name: b, namespace: istio-system, action: DENY, digest: 0123456789abcdef}}
+  given: {catalog.keptPolicies: [{name: a, action: ALLOW}]}
+- set: {dc.gateways.1.keptPolicies: [{name: a, action: ALLOW}]}

@@ -1,0 +1,102 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
+
+// A listing says how a workload's keptPolicies relate to a policy in the cluster. See docs/design/kept-policies.md.
+type listing int
+
+const (
+	unlisted     listing = iota
+	listed               // an entry accepts this version
+	changed              // the entries accept only other versions
+	unverifiable         // the entries have digests, but the agent is too old to report one
+)
+
+func (w *workload) listingOf(p intent.PolicyFacts) listing {
+	switch policy := p.Entry(); {
+	case slices.ContainsFunc(w.kept, func(entry v1.KeptPolicy) bool { return entry.Accepts(policy, w.Namespace) }):
+		return listed
+	case !slices.ContainsFunc(w.kept, func(entry v1.KeptPolicy) bool { return entry.Names(policy, w.Namespace) }):
+		return unlisted
+	case p.Digest == "":
+		return unverifiable
+	}
+	return changed
+}
+
+// describeList names the workload's keptPolicies in a message.
+func (w *workload) describeList() string {
+	if w.gateway != nil {
+		return "the keptPolicies of gateway " + w.gateway.Name + " in the cluster record"
+	}
+	return "the keptPolicies of service " + w.intents[0][0].Name()
+}
+
+// adviseOnListing says how to accept an AuthorizationPolicy that is not listed in its version.
+func (w *workload) adviseOnListing(p intent.PolicyFacts) string {
+	entry := p.Entry().For(w.Namespace)
+	advice := "To keep it, review it, and add `%s` to %s."
+	switch w.listingOf(p) {
+	case unverifiable:
+		return "The policy is listed, but this agent can't report its digest. Upgrade the agent."
+	case changed:
+		entry.Digest = p.Digest
+		advice = "If this version is intended, review it, and add `%s` to %s."
+	case unlisted, listed:
+	}
+	return fmt.Sprintf(advice, entry, w.describeList())
+}
+
+// checkKeptPolicies reports the listed policies that apply in no listed version. A chart brings its policies together with its pods, so
+// a workload without pods lacks none.
+func (e *checks) checkKeptPolicies(w *workload, f *intent.WorkloadFacts) {
+	hasAllPolicies := len(e.facts.Meshes) > 0 && len(e.facts.Errors) == 0 && len(f.ForeignPolicies) < intent.MaxFactValues
+	if len(f.Pods) == 0 || !hasAllPolicies {
+		return
+	}
+
+	for i, entry := range w.kept {
+		entry.Namespace = cmp.Or(entry.Namespace, w.Namespace)
+		if slices.ContainsFunc(w.kept[:i], func(earlier v1.KeptPolicy) bool { return earlier.Names(entry, w.Namespace) }) {
+			continue
+		}
+		name := fmt.Sprintf("%s policy %s/%s", entry.Action, entry.Namespace, entry.Name)
+		versions := slices.DeleteFunc(slices.Clone(f.ForeignPolicies), func(p intent.PolicyFacts) bool {
+			return !entry.Names(p.Entry(), w.Namespace)
+		})
+
+		switch j := slices.IndexFunc(versions, func(p intent.PolicyFacts) bool { return w.listingOf(p) == changed }); {
+		case len(versions) == 0:
+			level := errorIf(!entry.Allows() || !w.isEnforced) // enforced pods refuse the calls of a missing ALLOW policy
+			if level == response.LevelError && f.IsStarting {  // the agent may see a chart's pods before its policies
+				level = response.LevelProgressing
+			}
+			e.add(level, checkKeptPolicy, w, "Restore the policy from its chart, or remove it from "+w.describeList()+".",
+				"The kept %s does not apply to the pods with the label %s.", name, describePods(w.Workload)).detail = name
+		case j >= 0:
+			// checkForeignPolicies judges what a changed ALLOW policy admits. A partly converted one differs during the whole audit.
+			e.add(errorIf(!entry.Allows()), checkKeptPolicy, w, w.adviseOnChange(versions[j]),
+				"The kept %s for the pods with the label %s has other rules than those that were accepted.",
+				name, describePods(w.Workload)).detail = name
+		}
+	}
+}
+
+// adviseOnChange says what to do about a changed policy. Accepting an ALLOW policy that still has its converted rules would make
+// their clients irrevocable.
+func (w *workload) adviseOnChange(p intent.PolicyFacts) string {
+	advice := "Restore the policy from its chart. "
+	if p.Entry().Allows() && w.gateway == nil {
+		advice = "If `meshwright init` has converted some of its rules, remove them from the chart once the clients are enforced. " +
+			"Otherwise, restore the policy. "
+	}
+	return advice + w.adviseOnListing(p)
+}

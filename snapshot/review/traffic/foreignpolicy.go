@@ -1,0 +1,90 @@
+package traffic
+
+import (
+	"slices"
+
+	security "istio.io/api/security/v1beta1"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// ForeignPolicies are the AuthorizationPolicies from other sources that apply to a service's pods on a cluster.
+// See docs/design/kept-policies.md.
+type ForeignPolicies struct {
+	IsKnown bool // if it is false, Configs is empty, and the pods may have any policies
+	Configs []resource.Config
+}
+
+// foreignPolicies returns the policies from other sources that decide about the call at server, if all are known.
+func (t *trace) foreignPolicies(server intent.Path) (policies []object, isKnown bool) {
+	if t.Policies == nil {
+		return nil, false
+	}
+	found := t.Policies(t.service, server)[0]
+	for i := range found.Configs {
+		c := &found.Configs[i]
+		if !t.port.Protocol.IsHTTP() && hasHTTPRule(c, t.port.PodPort()) { // Istio may detect HTTP, and apply the rule after all
+			return nil, false
+		}
+		owner := t.service.Path
+		if c.Namespace != t.known.Namespace(owner) {
+			owner = unreadable // the root namespace is visible only to those who may read all of the cluster's objects
+		}
+		policies = append(policies, object{Config: c, unit: t.service.Path, isForeign: true, isHidden: !t.CanSee(server, owner)})
+	}
+	return policies, found.IsKnown
+}
+
+// hasHTTPRule reports whether a rule of an AuthorizationPolicy inspects the requests to a pod port.
+func hasHTTPRule(c *resource.Config, port int) bool {
+	coversPort := func(to *security.Rule_To) bool {
+		_, isMatch := (&evaluation{port: port}).operation(to.GetOperation())
+		return isMatch
+	}
+	return slices.ContainsFunc(c.Spec.(*security.AuthorizationPolicy).GetRules(), func(r *security.Rule) bool {
+		return needsHTTP(r) && (len(r.GetTo()) == 0 || slices.ContainsFunc(r.GetTo(), coversPort))
+	})
+}
+
+// doubtKeptPolicies makes o unknown if a policy that the service keeps, and whose rules are not known, could reverse it.
+func (a *arrival) doubtKeptPolicies(o response.Outcome) response.Outcome {
+	service := a.trace.service
+	isRefused := o.Verdict == response.VerdictRefused
+	for _, p := range service.ServiceSpec().KeptPolicies {
+		mayAdmit := isRefused && p.Allows() && o.Cause != response.CauseDenied
+		mayRefuse := !isRefused && (!p.Allows() || o.Cause == response.CauseOpen || o.Cause == response.CauseAudit)
+		if mayAdmit || mayRefuse {
+			return unknown(response.CauseForeignPolicy, service.Path, "",
+				"the service keeps policies of its own, whose rules on this cluster can't be evaluated; apart from that, %s", o.Message)
+		}
+	}
+	return o
+}
+
+// policyFix is like [callQuery.editFix] for a raw or a foreign policy.
+func (a *arrival) policyFix(change string, policy object) string {
+	if policy.isForeign {
+		return change + " in its chart."
+	}
+	return a.editFix(change, policy.unit)
+}
+
+// divideByPolicies splits groups of serving clusters, so that a cluster with other policies never hides behind an equivalent one.
+func (t *trace) divideByPolicies(groups [][]intent.Path) (classes [][]intent.Path) {
+	if t.Policies == nil {
+		return groups
+	}
+	for _, group := range groups {
+		indexes := map[*ForeignPolicies]int{}
+		for i, policies := range t.Policies(t.service, group...) {
+			if _, isKnown := indexes[policies]; !isKnown {
+				indexes[policies] = len(classes)
+				classes = append(classes, nil)
+			}
+			classes[indexes[policies]] = append(classes[indexes[policies]], group[i])
+		}
+	}
+	return classes
+}
