@@ -190,6 +190,8 @@ type WorkloadFacts struct {
 	// IsStarting is true if no pod is ready yet, but a recently created pod has not failed, or StalledController
 	// has had little time to create a pod.
 	IsStarting bool `json:"isStarting,omitempty"`
+	// HasWorkloadEntry is true if the Service also selects a WorkloadEntry, which may answer calls instead of a pod.
+	HasWorkloadEntry bool `json:"hasWorkloadEntry,omitempty"`
 	// StalledController names a controller, such as replicaset/web-5d8f, that should run pods of a service that has none.
 	StalledController string `json:"stalledController,omitempty"`
 	// MissingVersions lists the labels of each [WorkloadVersion] that has no pod, although the service has pods.

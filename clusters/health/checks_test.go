@@ -399,6 +399,8 @@ func TestFindings(t *testing.T) {
 		{"pods that are starting", nil, func(f *facts) { f.service.HasReadyPod, f.service.IsStarting = false, true }},
 		{"labels that select no pod", nil, func(f *facts) { f.service.Pods, f.service.Service.HasOtherPods = nil, true }},
 		{"labels of another app that select the pods", nil, func(f *facts) { f.service.Service.Overlaps = []string{"tier=db"} }},
+		{"a WorkloadEntry instead of pods", nil, func(f *facts) { f.service.Pods, f.service.HasWorkloadEntry = nil, true }},
+		{"a WorkloadEntry beside pods that are not ready", nil, func(f *facts) { f.service.HasReadyPod, f.service.HasWorkloadEntry = false, true }},
 		{"a blue-green deployment", nil, func(f *facts) { f.service.Service.HasUnselectedPods = true }},
 		{"a Service for replicas, without replicas", nil, func(f *facts) { f.service.Service.MissesPods = true }},
 		{"a proxy that is receiving a change", nil, func(f *facts) { f.service.Proxies = proxy(intent.ProxyPending) }},
@@ -541,8 +543,9 @@ func TestFindings(t *testing.T) {
 				isHealthy = false
 			}
 		}
+		isHealthy = isHealthy && reportOf(m.State(), server).Condition(fleettest.ServicePath(0, 0)).State == response.StateHealthy
 		if e := explainCall(t, m.State(), readAllOn); isHealthy && e.Verdict == response.VerdictUnknown {
-			t.Errorf("%s: both clusters are healthy, but the call is %s", c.name, describeCall(e))
+			t.Errorf("%s: the service and both clusters are healthy, but the call is %s", c.name, describeCall(e))
 		}
 
 		if m.Run(rules.Command{Kind: rules.Transact, Ops: []intent.Op{onlyGET}}) == nil {

@@ -41,14 +41,18 @@ func (e *checks) checkWorkload(w *workload, f *intent.WorkloadFacts, plane v1.Da
 	}
 
 	isService := w.Service != ""
+	isDown := !f.IsStarting && !f.HasWorkloadEntry
 	hasOtherPods := f.Service != nil && f.Service.HasOtherPods
 	switch {
 	case hasOtherPods: // the other pods may serve the calls
+	case f.HasWorkloadEntry && len(f.Pods) == 0 && f.StalledController == "":
+		e.add(response.LevelInfo, checkNoPods, w, "",
+			"No pod has the label %s. A WorkloadEntry may answer the calls, but the agent can't check it.", describePods(w.Workload))
 	case f.StalledController != "":
 		fix := fmt.Sprintf("Read the events in `kubectl -n %s describe %s`. Pod Security, a quota or a webhook may be refusing the pods. For Pod Security, see `meshwright help tasks/platforms#run-sidecars-under-pod-security`.",
 			w.Namespace, f.StalledController)
 		e.add(unreadyLevel(f), checkPods, w, fix, "No pod has the label %s, because %s has not been able to create one.",
-			describePods(w.Workload), f.StalledController).isTotal = !f.IsStarting
+			describePods(w.Workload), f.StalledController).isTotal = isDown
 	case len(f.Pods) == 0: // a CronJob between runs, or a Deployment that is scaled to zero
 		c := checkPods
 		if isService {
@@ -58,7 +62,7 @@ func (e *checks) checkWorkload(w *workload, f *intent.WorkloadFacts, plane v1.Da
 			"No pod has the label %s.", describePods(w.Workload)).isTotal = true
 	case isService && !f.HasReadyPod:
 		e.add(unreadyLevel(f), checkPods, w, "Check the pods' events and logs.", "No pod with the label %s is ready.",
-			describePods(w.Workload)).isTotal = !f.IsStarting
+			describePods(w.Workload)).isTotal = isDown
 	}
 
 	if w.isInMesh {
@@ -283,9 +287,9 @@ func (e *checks) checkLabels(w *workload, service string, f *intent.WorkloadFact
 			service, w.Selector)
 	case s.MissesPods && s.HasUnselectedPods:
 		e.add(response.LevelError, checkService, w, correctSelector, "Service %s selects none of the pods with the label %s.",
-			service, w.Selector).isTotal = true
+			service, w.Selector).isTotal = !f.HasWorkloadEntry
 	case s.MissesPods: // such as a Service for a database's read replicas while only the primary exists
-		e.add(response.LevelInfo, checkNoPods, w, "", "Service %s selects no pods.", service).isTotal = true
+		e.add(response.LevelInfo, checkNoPods, w, "", "Service %s selects no pods.", service).isTotal = !f.HasWorkloadEntry
 	case s.HasUnselectedPods: // this is normal for a blue-green deployment
 		e.add(response.LevelWarning, checkLabels, w, "If those pods belong to another app, add a label that distinguishes the two apps.",
 			"Some pods with the label %s are not selected by Service %s, but its policies still apply to them.", w.Selector, service)

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/server/agent/istiod"
 )
 
 func summarize[T object[S], S any](t *testing.T, manifests ...string) (out []S) {
@@ -113,5 +114,21 @@ func TestIstiodOfTenant(t *testing.T) {
 	}
 	if !slices.Equal(withoutImpostors(pods[:1], nil), pods[:1]) {
 		t.Error("the only istiod is ignored, because it is not in the root namespace")
+	}
+}
+
+func TestServiceSelectsWorkloadEntry(t *testing.T) {
+	s := summarize[service](t, "spec: {selector: {app: api}}")[0]
+	for _, c := range []struct {
+		entry istiod.WorkloadEntry
+		want  bool
+	}{
+		{istiod.WorkloadEntry{Namespace: "shop", Labels: map[string]string{"app": "api", "class": "vm"}}, true},
+		{istiod.WorkloadEntry{Namespace: "shop", Labels: map[string]string{"app": "web"}}, false},
+		{istiod.WorkloadEntry{Namespace: "bank", Labels: map[string]string{"app": "api"}}, false},
+	} {
+		if got := s.selectsAny("shop", []istiod.WorkloadEntry{c.entry}); got != c.want {
+			t.Errorf("%+v is selected: %t", c.entry, got)
+		}
 	}
 }

@@ -219,6 +219,7 @@ func (r *Reader) readWorkload(c *cluster, w intent.Workload, seen istiod.Observa
 	if s := n.services[w.Service]; s != nil {
 		out.ForeignWaypoint = foreignWaypoint(s.Metadata.Labels[waypointLabel], target.waypoint, pods)
 		target.waypoint = cmp.Or(s.Metadata.Labels[waypointLabel], target.waypoint)
+		out.HasWorkloadEntry = s.selectsAny(w.Namespace, seen.WorkloadEntries)
 	}
 	out.ForeignPolicies, out.HasManagedAllow = target.foreignPolicies(seen)
 	return out

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/server/agent/istiod"
 )
 
 // service contains the fields of a Service that facts depend on.
@@ -28,6 +29,13 @@ type service struct {
 }
 
 func (s service) summary() *service { return &s }
+
+// selectsAny reports whether the Service, which is in namespace, selects one of entries.
+func (s *service) selectsAny(namespace string, entries []istiod.WorkloadEntry) bool {
+	return len(s.Spec.Selector) > 0 && slices.ContainsFunc(entries, func(e istiod.WorkloadEntry) bool {
+		return e.Namespace == namespace && newSelector(s.Spec.Selector).matches(newSelector(e.Labels).labelSet())
+	})
+}
 
 type servicePort struct {
 	Name, Protocol, AppProtocol string

@@ -88,6 +88,7 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 	extraneous := map[response.ObjectRef]string{}
 	var policies []Policy
 	var routing []RoutingObject
+	var workloadEntries []WorkloadEntry
 	managed := allowTargets{}
 	modes := namespaceModes{}
 	var checksum uint64
@@ -103,6 +104,9 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 		isForeign := reason == "" && target.Snapshot.Resources(t.ID).Get(name) == nil
 		if r, ok := parseRoutingObject(target.Snapshot, t, &o, !isForeign); ok {
 			routing = append(routing, r)
+		}
+		if t.ID == resource.WorkloadEntry {
+			workloadEntries = append(workloadEntries, parseWorkloadEntry(&o))
 		}
 		modes.add(t, &o)
 		if isForeign {
@@ -134,6 +138,7 @@ func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, e
 	i.extraneous = extraneous
 	i.policies = policies
 	i.modes = modes
+	i.workloadEntries = workloadEntries
 	i.checksum = checksum
 	i.managed = nil
 	i.routing = nil

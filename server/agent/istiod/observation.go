@@ -2,10 +2,13 @@ package istiod
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
 )
 
 // An Observation describes the istiods' settings, their proxies, and the objects that Meshwright does not
@@ -22,7 +25,8 @@ type Observation struct {
 	ManagedAllows []Policy
 	// Routing lists the objects that affect routing, from all sources, in no particular order. It may contain
 	// duplicates, and is empty if all of the objects are from Meshwright.
-	Routing []RoutingObject
+	Routing         []RoutingObject
+	WorkloadEntries []WorkloadEntry // from all sources; may contain duplicates
 	// Err says why some istiods are missing from the observation.
 	Err error
 	// IsUnreachable is true if no istiod has responded, although the Reader expected one to.
@@ -32,6 +36,19 @@ type Observation struct {
 	IsBlind bool
 	// IsConnected is true if an istiod is connected to the agent.
 	IsConnected bool
+}
+
+// A WorkloadEntry is a workload outside Kubernetes, such as a virtual machine, that a Service can select.
+type WorkloadEntry struct {
+	Namespace string
+	Labels    map[string]string
+}
+
+// parseWorkloadEntry merges the labels of the spec and of the metadata, as istiod does.
+func parseWorkloadEntry(o *Object) WorkloadEntry {
+	var spec struct{ Labels map[string]string }
+	_ = json.Unmarshal(o.Spec, &spec) // istiod prints only specs that it has decoded itself
+	return WorkloadEntry{Namespace: o.Metadata.Namespace, Labels: labels.Merge(spec.Labels, o.Metadata.Labels)}
 }
 
 // ProxyStatus describes a proxy that is connected to an istiod.
@@ -69,6 +86,7 @@ func (r *Reader) observe(ctx context.Context, asked []*istiod, proxies map[strin
 			out.ForeignPolicies = append(out.ForeignPolicies, i.modes.inherit(p, c.RootNamespace))
 		}
 		out.Routing = append(out.Routing, i.routing...)
+		out.WorkloadEntries = append(out.WorkloadEntries, i.workloadEntries...)
 		out.ManagedAllows = slices.AppendSeq(out.ManagedAllows, maps.Values(i.managed))
 	}
 	return out

@@ -166,11 +166,7 @@ type Object struct {
 	Metadata   struct {
 		Namespace, Name, ResourceVersion string
 		CreationTimestamp                time.Time
-		Annotations                      map[string]string
-		Labels                           struct {
-			ClosingPolicy string `json:"meshwright.io/closing-policy"` // see [resource.ClosingPolicyLabel]
-			Revision      string `json:"istio.io/rev"`
-		}
+		Annotations, Labels              map[string]string
 	}
 	Spec json.RawMessage
 }

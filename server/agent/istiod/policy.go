@@ -78,7 +78,7 @@ func parseForeignPolicy(t *resource.Type, o *Object) (Policy, bool) {
 	p, ok := parsePolicy(t, o)
 	if ok && t.ID == resource.AuthorizationPolicy {
 		p.Digest, p.Rules = resource.PolicyRules(o.Spec)
-		p.IsPartial = len(p.TargetRefs) > 0 || o.Metadata.Labels.Revision != ""
+		p.IsPartial = len(p.TargetRefs) > 0 || o.Metadata.Labels[resource.RevisionLabel] != ""
 	}
 	return p, ok
 }
@@ -173,7 +173,8 @@ type allowTargets map[string]Policy
 
 func (a allowTargets) add(t *resource.Type, o *Object) {
 	if p, ok := parsePolicy(t, o); ok && p.Action == "ALLOW" {
-		facts := intent.PolicyFacts{Namespace: p.Namespace, HasRules: p.HasRules && o.Metadata.Labels.ClosingPolicy == "", Ports: p.Ports}
+		isClosing := o.Metadata.Labels[resource.ClosingPolicyLabel] != ""
+		facts := intent.PolicyFacts{Namespace: p.Namespace, HasRules: p.HasRules && !isClosing, Ports: p.Ports}
 		a[fmt.Sprint(facts, p.Selector, p.TargetRefs)] = Policy{
 			PolicyFacts: facts,
 			Selector:    p.Selector,

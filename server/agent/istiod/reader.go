@@ -87,19 +87,20 @@ type istiod struct {
 	ca            CA
 	metricsReadAt time.Time
 
-	target     Target   // the target that this istiod's objects were last compared with
-	checksum   uint64   // the checksum of its objects from Meshwright
-	policies   []Policy // the policies that Meshwright does not manage
-	modes      namespaceModes
-	managed    allowTargets    // see [Observation.ManagedAllows]
-	routing    []RoutingObject // see [Observation.Routing]
-	readAt     time.Time
-	readTime   time.Duration // how long it took to list its objects
-	failure    error         // why its objects could not be read the last time, or nil
-	retryAt    time.Time     // when to try again
-	unused     map[*resource.Resource]finding
-	extraneous map[response.ObjectRef]string // the explanation for each extraneous object
-	fields     map[*resource.Resource]string // for each resource, a field that this Istio release does not support, or ""
+	target          Target   // the target that this istiod's objects were last compared with
+	checksum        uint64   // the checksum of its objects from Meshwright
+	policies        []Policy // the policies that Meshwright does not manage
+	modes           namespaceModes
+	workloadEntries []WorkloadEntry
+	managed         allowTargets    // see [Observation.ManagedAllows]
+	routing         []RoutingObject // see [Observation.Routing]
+	readAt          time.Time
+	readTime        time.Duration // how long it took to list its objects
+	failure         error         // why its objects could not be read the last time, or nil
+	retryAt         time.Time     // when to try again
+	unused          map[*resource.Resource]finding
+	extraneous      map[response.ObjectRef]string // the explanation for each extraneous object
+	fields          map[*resource.Resource]string // for each resource, a field that this Istio release does not support, or ""
 }
 
 // finding says why an istiod does not use a resource as it was sent.
