@@ -104,7 +104,8 @@ func newInit(conn *cli.Connection) *cobra.Command {
 	flags.StringVarP(&options.Project, "project", "p", "default", "The `project` to set in the generated documents.")
 	flags.StringVarP(&options.Group, "group", "g", "", "The name of the generated `group`. Defaults to the namespace.")
 	flags.StringSliceVar(&options.Clusters, "cluster", nil, "A `cluster` that runs the apps. Can be repeated.")
-	flags.StringVar(&options.RootNamespace, "root-namespace", "istio-system", "Istio's root `namespace`, whose policies also apply to the apps.")
+	flags.StringVar(&options.RootNamespace, "root-namespace", "",
+		"Istio's root `namespace`, whose policies also apply to the apps. Defaults to istio-system, unless the manifests show another.")
 	flags.StringVar(&auditLog, "audit-log", "", "A `file` with sidecar logs. The callers in its audit lines are added as clients.")
 	flags.StringVar(&patchDir, "patch", "", "A new `directory` for a kustomize component with the changes that the manifests need.")
 	flags.BoolVar(&asksHub, "audited-calls", false, "Add the callers that the fleet's sidecars have reported to the hub as clients.")

@@ -25,6 +25,7 @@ type app struct {
 
 	// policies are the ALLOW policies that may select the pods. If there are any, only their rules give access to the app.
 	policies []*policy
+	kept     []keptPolicy // with any action
 }
 
 func (a *app) spec() v1.App {
@@ -142,12 +143,14 @@ func (g *group) addCallers(workloads []*workload) {
 		case i >= 0:
 			w.app = apps[i]
 			apps[i].workloads = append(apps[i].workloads, w)
+		case w.isSelfDeployedGateway():
+			g.addApp(w.name, w.ownLabels(), w)
 		case w.skipsInjection():
-			g.todos.add("%s %s was skipped, because its pods have no sidecar.", w.kind, w.name)
+			g.todos.addToList("These workloads were skipped, because their pods have no sidecar", w.String())
 		default:
 			g.addApp(w.name, w.ownLabels(), w)
 			if len(w.containerPorts()) > 0 {
-				g.todos.add("No service protects the ports of app %s. If this app is a version of another app, merge the two apps and keep only the labels that they share.",
+				g.todos.addToList("No service protects the ports of these apps. If one is a version of another app, merge the two apps and keep only the labels that they share",
 					w.app.name)
 			}
 		}

@@ -28,6 +28,8 @@ type grant struct {
 	client
 	allow  []v1.Rule // nil for all calls
 	policy *policy
+
+	isOfAnyTrustDomain bool // see [caller]
 }
 
 // clientFor returns the client that admits exactly id. If the manifests have no such workload, it adds an app to g.absentApps.

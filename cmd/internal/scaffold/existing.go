@@ -203,7 +203,7 @@ func (e *existing) documentsOf(s *service) []*v1.Service {
 }
 
 // updateService updates doc, which is one of the documents of s. It returns what it has changed.
-func (e *existing) updateService(doc *v1.Service, s *service) (changes comments) {
+func (e *existing) updateService(doc *v1.Service, s *service, namespace string) (changes comments) {
 	spec := &doc.Spec
 	all := e.documentsOf(s)
 	if spec.Headless != s.isHeadless && len(all) == 1 {
@@ -211,7 +211,8 @@ func (e *existing) updateService(doc *v1.Service, s *service) (changes comments)
 		changes.add("The Kubernetes Service now has headless: %t.", s.isHeadless)
 	}
 	changes = append(changes, updatePorts(doc, all, s)...)
-	warnOfRefusedCallers(spec, s)
+	warnOfRefusedCallers(spec, s, namespace)
+	warnOfUnlistedPolicies(spec, s, namespace)
 
 	for _, c := range uniqueClients(s.audited) {
 		switch {
@@ -231,7 +232,7 @@ func (e *existing) updateService(doc *v1.Service, s *service) (changes comments)
 
 // warnOfRefusedCallers warns of the callers in the manifests that spec does not admit. They are not added,
 // because the user may have revoked them.
-func warnOfRefusedCallers(spec *v1.ServiceDocumentSpec, s *service) {
+func warnOfRefusedCallers(spec *v1.ServiceDocumentSpec, s *service, namespace string) {
 	if spec.Authorization == v1.AuthorizeOpen {
 		return
 	}
@@ -242,7 +243,7 @@ func warnOfRefusedCallers(spec *v1.ServiceDocumentSpec, s *service) {
 		}
 	}
 	for _, g := range s.granted {
-		if !slices.ContainsFunc(spec.Clients, g.isCoveredBy) {
+		if !slices.ContainsFunc(spec.Clients, g.isCoveredBy) && !keeps(spec, g.policy.version(g.policy.rules), namespace) {
 			s.findings.add("%s allows calls from %s that the document doesn't list. Add them to the document, or remove them from the policy.",
 				g.policy, g.name())
 		}
@@ -251,6 +252,26 @@ func warnOfRefusedCallers(spec *v1.ServiceDocumentSpec, s *service) {
 		isAdmittedGateway := c.app == nil && spec.IsExposed()
 		if !isAdmittedGateway && !c.isIn(spec.Clients) {
 			s.findings.add("The manifests route calls from %s to the service, but it is not a client.", c.name())
+		}
+	}
+}
+
+func keeps(spec *v1.ServiceDocumentSpec, version v1.KeptPolicy, namespace string) bool {
+	return slices.ContainsFunc(spec.KeptPolicies, func(entry v1.KeptPolicy) bool { return entry.Accepts(version, namespace) })
+}
+
+// warnOfUnlistedPolicies prints the entries that spec lacks. They are not added, because only the user may accept a policy.
+func warnOfUnlistedPolicies(spec *v1.ServiceDocumentSpec, s *service, namespace string) {
+	for _, kept := range s.app.kept {
+		version := kept.version
+		advice := ""
+		if version.Allows() {
+			advice = " If clients replace some of its rules, remove those rules first."
+		}
+		isNamed := slices.ContainsFunc(spec.KeptPolicies, func(entry v1.KeptPolicy) bool { return entry.Names(version, namespace) })
+		if !keeps(spec, version, namespace) && (isNamed || !kept.policy.isReplaceable) {
+			s.findings.add("This version of AuthorizationPolicy %s/%s is not in keptPolicies.%s To keep it, review it, and add %s.",
+				version.Namespace, version.Name, advice, version.For(namespace))
 		}
 	}
 }

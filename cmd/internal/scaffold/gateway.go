@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -50,8 +51,10 @@ func (m *manifests) findGateways() {
 	}
 	m.workloads = slices.DeleteFunc(m.workloads, (*workload).isFromIstiod)
 	m.services = slices.DeleteFunc(m.services, func(s *kubernetesService) bool {
-		selectsOnlyGateway := m.selectsGateway(s) && len(m.selectedBy(s)) == 0
-		return selectsOnlyGateway || m.findGateway(local, s.Spec.Selector[v1.GatewayNameLabel]) != nil
+		selected := m.selectedBy(s)
+		selectsOnlyGateway := m.selectsGateway(s) && len(selected) == 0
+		isOfOwnGateway := len(selected) > 0 && !slices.ContainsFunc(selected, func(w *workload) bool { return !w.isSelfDeployedGateway() })
+		return selectsOnlyGateway || isOfOwnGateway || m.findGateway(local, s.Spec.Selector[v1.GatewayNameLabel]) != nil
 	})
 	for _, gw := range m.gateways {
 		if gw.namespace == local {
@@ -65,12 +68,20 @@ func (m *manifests) findGateways() {
 
 func (w *workload) isFromIstiod() bool { return w.Template.Labels[v1.GatewayManagedLabel] != "" }
 
+// isSelfDeployedGateway reports whether w is an Istio gateway that a chart deploys. It can be a client, but a Service document would
+// close it. See https://istio.io/latest/docs/setup/additional-setup/gateway/#deploying-a-gateway.
+func (w *workload) isSelfDeployedGateway() bool {
+	isRouter := func(c corev1.Container) bool { return c.Name == "istio-proxy" && slices.Contains(c.Args, "router") }
+	templates := strings.Split(w.Template.Annotations["inject.istio.io/templates"], ",")
+	return slices.Contains(templates, "gateway") || slices.ContainsFunc(w.Template.Spec.Containers, isRouter)
+}
+
 // selectsGateway reports whether Service s selects the pods of a gateway or a waypoint, which inherit their Gateway's labels.
 func (m *manifests) selectsGateway(s *kubernetesService) bool {
 	return slices.ContainsFunc(m.otherPods, func(w *workload) bool {
 		isGateway := w.isFromIstiod() || (groupKindOf(w.source) == gatewayKind && isDeployedByIstiod(w.source))
 		return isGateway && w.hasLabels(stableLabels(s.Spec.Selector))
-	})
+	}) || slices.ContainsFunc(m.selectedBy(s), (*workload).isSelfDeployedGateway)
 }
 
 // isDeployedByIstiod is false for a Gateway of another class, and for one whose addresses name an existing gateway.

@@ -26,7 +26,9 @@ type Options struct {
 	Clusters  []string  // the clusters on which all apps are placed; ignored if the input has a Group document
 	AuditLog  io.Reader // the logs of sidecars, or nil
 
-	RootNamespace string // Istio's root namespace, whose policies apply to all pods
+	// RootNamespace is Istio's root namespace, whose policies apply to all pods. It defaults to istio-system, unless the manifests
+	// show another one, which is an error.
+	RootNamespace string
 
 	// WantsPatch requests [Result.Patch]. The documents then describe the patched manifests.
 	WantsPatch bool
@@ -75,6 +77,11 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 	}
 	g.known = known
 	g.isOnOneCluster = known == nil && len(options.Clusters) == 1
+	if options.RootNamespace == "" {
+		if options.RootNamespace, err = assumeRootNamespace(m); err != nil {
+			return nil, err
+		}
+	}
 	policies, err := findPolicies(m, g.namespace, options.RootNamespace)
 	if err != nil {
 		return nil, err
@@ -107,7 +114,7 @@ func Generate(objects []unstructured.Unstructured, options Options) (*Result, er
 	}
 	g.warnOfSharedAccounts(needed)
 	for _, p := range policies { // after the patch, which changes accounts and protocols
-		g.convertPolicy(m, p)
+		g.adoptPolicy(m, p)
 	}
 	g.addPeers()
 	if err := g.addAuditedClients(m, options); err != nil {
@@ -179,7 +186,7 @@ func (g *group) writeAll(out *stream, m *manifests, clusters []string) {
 		spec.Placements = []v1.Placement{{Apps: slices.Sorted(maps.Keys(apps)), ClusterSelector: v1.ClusterSelector{Clusters: clusters}}}
 	}
 
-	out.write(g.groupDocument(spec), nil, slices.Concat(g.todos, g.findings))
+	out.write(g.groupDocument(spec), nil, slices.Concat(g.todos, g.findings, g.commonTodos()))
 	for _, a := range g.sortedApps() {
 		for _, s := range a.services {
 			doc := g.serviceDocument(s)
@@ -194,15 +201,17 @@ func (g *group) writeChanges(out *stream, known *existing) {
 	if changes := known.updateGroup(g); len(changes) > 0 {
 		out.write(known.group, changes, nil)
 	}
+	common := g.commonTodos()
 	for _, a := range g.sortedApps() {
 		for _, s := range a.services {
 			documents := known.documentsOf(s)
 			if len(documents) == 0 {
 				doc := g.serviceDocument(s)
-				out.write(doc, append(comments{"This service is new."}, s.notes...), s.todos)
+				out.write(doc, append(comments{"This service is new."}, s.notes...), slices.Concat(s.todos, common))
+				common = nil
 			}
 			for _, d := range documents {
-				if changes := known.updateService(d, s); len(changes) > 0 {
+				if changes := known.updateService(d, s, g.namespace); len(changes) > 0 {
 					out.write(d, changes, nil)
 				}
 			}
@@ -211,6 +220,20 @@ func (g *group) writeChanges(out *stream, known *existing) {
 			}
 		}
 	}
+}
+
+// commonTodos returns one comment for each kind of [commonTodo] of the new services.
+func (g *group) commonTodos() (todos comments) {
+	for _, a := range g.sortedApps() {
+		for _, s := range a.services {
+			for _, todo := range s.commonTodos {
+				if g.known == nil || len(g.known.documentsOf(s)) == 0 {
+					todos.addToList(todo.heading, todo.object)
+				}
+			}
+		}
+	}
+	return todos
 }
 
 func (g *group) groupDocument(spec v1.GroupSpec) *v1.Group {
@@ -233,7 +256,7 @@ func (g *group) serviceDocument(s *service) *v1.Service {
 		mode = v1.AuthorizeAudit
 	}
 
-	spec := s.spec(mode)
+	spec := s.spec(mode, g.namespace)
 	if s.app.isRestricted() {
 		s.explainPolicies(mode)
 		if len(spec.Clients) > 0 && !g.isOnOneCluster {
@@ -260,6 +283,17 @@ func (c *comments) add(format string, args ...any) {
 	if text := field.SanitizeText(fmt.Sprintf(format, args...)); !slices.Contains(*c, text) {
 		*c = append(*c, text)
 	}
+}
+
+// addToList adds an item to the comment that consists of heading and a list.
+func (c *comments) addToList(heading, item string) {
+	heading += ": "
+	items := []string{field.SanitizeText(item)}
+	if i := slices.IndexFunc(*c, func(text string) bool { return strings.HasPrefix(text, heading) }); i >= 0 {
+		items = append(items, strings.Split(strings.TrimSuffix((*c)[i][len(heading):], "."), ", ")...)
+		*c = slices.Delete(*c, i, i+1)
+	}
+	*c = append(*c, heading+strings.Join(slices.Compact(slices.Sorted(slices.Values(items))), ", ")+".")
 }
 
 func (c comments) sorted() []string { return slices.Sorted(slices.Values(c)) }

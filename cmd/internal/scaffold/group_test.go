@@ -40,7 +40,6 @@ func describe(r *Result) string {
 func generate(t *testing.T, manifests string, options Options) *Result {
 	t.Helper()
 	options.Project = "shop"
-	options.RootNamespace = "istio-system"
 	result, err := Generate(parseManifests(t, manifests), options)
 	if err != nil {
 		t.Fatal(err)

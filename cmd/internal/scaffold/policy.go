@@ -15,41 +15,69 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// A policy is an AuthorizationPolicy with the action ALLOW that may apply to the namespace's pods.
-// See docs/design/policy-conversion.md.
+// A policy is an enforced AuthorizationPolicy that may apply to the namespace's pods. See docs/design/policy-conversion.md.
 type policy struct {
-	name       string     // as in a message
-	selector   labels.Set // empty for all pods
-	rules      []json.RawMessage
-	isMeshWide bool
-	obstacle   error // why none of the rules can be converted, or nil
+	namespace, name string
+	action          v1.Action
+	selector        labels.Set // empty for all pods
+	rules           []json.RawMessage
+	provider        json.RawMessage
+	isMeshWide      bool
+	obstacle        error // why the policy can be neither converted nor listed, or nil
+
+	// isReplaceable is true if clients could replace the whole policy, but its apps already have documents.
+	isReplaceable bool
 }
 
-func (p *policy) String() string { return p.name }
+func (p *policy) String() string { return "AuthorizationPolicy " + p.namespace + "/" + p.name }
 
-// findPolicies returns the enforced ALLOW policies of a namespace and of Istio's root namespace.
+// version returns the policy's entry in keptPolicies, with its namespace and digest, once it has only the given rules.
+func (p *policy) version(rules []json.RawMessage) v1.KeptPolicy {
+	spec, _ := json.Marshal(map[string]any{"rules": rules, "provider": p.provider}) //nolint:errchkjson // Both were JSON.
+	digest, _ := resource.PolicyRules(spec)
+	return v1.KeptPolicy{Name: p.name, Namespace: p.namespace, Action: p.action, Digest: digest}
+}
+
+// A keptPolicy is a policy that stays, with the version that remains once its converted rules are removed.
+type keptPolicy struct {
+	policy  *policy
+	version v1.KeptPolicy
+}
+
+// enforcedActions maps the ways to write an action, including its number, to the action.
+var enforcedActions = map[string]v1.Action{
+	"": v1.Allow, "ALLOW": v1.Allow, "0": v1.Allow,
+	"DENY": v1.Deny, "1": v1.Deny,
+	"CUSTOM": v1.Custom, "3": v1.Custom,
+}
+
+// findPolicies returns the enforced policies of a namespace and of Istio's root namespace.
 func findPolicies(m *manifests, namespace, rootNamespace string) (policies []*policy, _ error) {
 	for _, o := range slices.Concat(m.objects, m.importedObjects()) {
 		place := cmp.Or(o.GetNamespace(), namespace)
 		isInReach := place == namespace || place == rootNamespace
 		isDryRun, _ := strconv.ParseBool(o.GetAnnotations()[resource.DryRunAnnotation])
-		isAllow := slices.Contains([]string{"", "ALLOW", "0"}, text(o.Object, "spec", "action"))
-		isEnforcedAllow := groupKindOf(o) == "AuthorizationPolicy.security.istio.io" && isAllow && !isDryRun
-		if !isEnforcedAllow || !isInReach {
+		action := enforcedActions[text(o.Object, "spec", "action")]
+		isEnforced := groupKindOf(o) == "AuthorizationPolicy.security.istio.io" && action != "" && !isDryRun
+		if !isEnforced || !isInReach {
 			continue
 		}
 
 		var spec struct {
 			Selector struct{ MatchLabels labels.Set }
 			Rules    []json.RawMessage
+			Provider json.RawMessage
 		}
 		if err := decodeField(o, &spec, "spec"); err != nil {
 			return nil, fmt.Errorf("%s %q: %w", o.GetKind(), o.GetName(), err)
 		}
 		p := &policy{
-			name:       o.GetKind() + " " + place + "/" + o.GetName(),
+			namespace:  place,
+			name:       o.GetName(),
+			action:     action,
 			selector:   spec.Selector.MatchLabels,
 			rules:      spec.Rules,
+			provider:   spec.Provider,
 			isMeshWide: place == rootNamespace,
 		}
 		targets := slices.Concat(find(o.Object, "spec", "targetRef"), find(o.Object, "spec", "targetRefs"))
@@ -84,106 +112,164 @@ func (p *policy) maySelect(w *workload) bool {
 	return true
 }
 
-// restrictApps records, for each app with a service, the policies that may select its pods.
+// restrictApps records, for each app with a service, the ALLOW policies that may select its pods.
 func (g *group) restrictApps(m *manifests, policies []*policy) {
 	for _, p := range policies {
 		for _, a := range g.apps {
-			if len(a.services) > 0 && slices.ContainsFunc(m.allPodsWith(a.labels), p.maySelect) {
+			if p.action == v1.Allow && len(a.services) > 0 && slices.ContainsFunc(m.allPodsWith(a.labels), p.maySelect) {
 				a.policies = append(a.policies, p)
 			}
 		}
 	}
 }
 
-// convertPolicy turns the rules of p into clients, and says what the user must do with the policy.
-func (g *group) convertPolicy(m *manifests, p *policy) {
+// adoptPolicy converts the rules of p that clients can replace, and lists the policy with its other rules in keptPolicies.
+func (g *group) adoptPolicy(m *manifests, p *policy) {
+	rest := p.rules
+	if p.action == v1.Allow {
+		rest = g.convertPolicy(m, p)
+	}
+	if len(rest) == 0 || p.obstacle != nil {
+		return
+	}
+
+	// A policy that might not apply would be reported as missing. If it does apply, doctor prints its entry.
+	isServer := func(w *workload) bool { return !w.isJob() && p.selects(w) }
+	for _, a := range g.apps {
+		if slices.ContainsFunc(a.workloads, isServer) {
+			a.kept = append(a.kept, keptPolicy{p, p.version(rest)})
+		}
+	}
+}
+
+// convertPolicy turns rules of the ALLOW policy p into clients, and says what the user must do with the policy. It returns the rules that
+// must stay. None of those has a client, because revoking that client would have no effect.
+func (g *group) convertPolicy(m *manifests, p *policy) (rest []json.RawMessage) {
 	apps := slices.DeleteFunc(g.sortedApps(), func(a *app) bool { return !slices.Contains(a.policies, p) })
 	if len(apps) == 0 {
 		if !p.isMeshWide {
-			g.todos.add("%s was not converted, because it selects no pods that have a Service document. Keep it.", p)
+			g.todos.addToList("These policies were not converted, because they select no pods that have a Service document. Keep them", p.name)
 		}
-		return
+		return p.rules
+	}
+	report := func(format string, args ...any) {
+		for _, a := range apps {
+			a.services[0].notes.add("%s %s", p, fmt.Sprintf(format, args...))
+		}
+	}
+	if reason := p.reasonToKeep(m, apps); reason != "" {
+		report("is not covered, because %s. Keep it.", reason)
+		return p.rules
+	}
+	if slices.ContainsFunc(apps, func(a *app) bool { return a.hasDocument }) {
+		g.compareWithDocuments(m, p, apps)
+		report("is not covered, because it selects pods that already have a Service document. Keep it.")
+		return p.rules
 	}
 
 	var converted []string // the numbers of the rules that all apps have as clients
 	for i, text := range p.rules {
-		isConverted := true
+		r, err := g.checkRule(m, p, text, apps)
 		for _, a := range apps {
-			if err := g.convertRule(m, p, text, a); err != nil {
-				isConverted = false
+			if err != nil {
 				a.services[0].todos.add("Rule %d of %s was not converted, because %v.", i+1, p, err)
+			} else {
+				g.grantRule(m, p, r, a)
 			}
 		}
-		if isConverted {
+		if err != nil {
+			rest = append(rest, text)
+		} else {
 			converted = append(converted, strconv.Itoa(i+1))
 		}
 	}
 
-	outcome := p.describeOutcome(m, apps, converted)
-	for _, a := range apps {
-		a.services[0].notes.add("%s", outcome)
+	const when = "After the clients are enforced wherever it is installed"
+	switch {
+	case len(rest) == 0:
+		report("is covered. %s, delete it.", when)
+	case len(converted) == 0:
+		report("is not covered, because it has no converted rule. Keep it.")
+	default:
+		report("is partly converted. %s, remove its converted rules (%s), and keep the rest.", when, strings.Join(converted, ", "))
 	}
+	return rest
 }
 
-// describeOutcome says whether the policy is covered, and what to do with it. apps are the apps that it may select, and converted are
-// the numbers of its converted rules.
-func (p *policy) describeOutcome(m *manifests, apps []*app, converted []string) string {
+// reasonToKeep says why the whole policy must stay, or returns "". apps are the apps that it may select.
+func (p *policy) reasonToKeep(m *manifests, apps []*app) string {
 	undescribed := slices.DeleteFunc(slices.Concat(m.workloads, m.otherPods), func(w *workload) bool {
 		return !p.maySelect(w) || slices.ContainsFunc(apps, func(a *app) bool { return w.hasLabels(a.labels) })
 	})
-	keep := "Keep it"
-	if len(converted) > 0 {
-		keep += ". While it admits a client, revoking that client has no effect"
-	}
-
 	switch {
 	case p.obstacle != nil:
-		return fmt.Sprintf("%s is not covered, because %v. Keep it.", p, p.obstacle)
+		return p.obstacle.Error()
 	case p.isMeshWide || len(p.selector) == 0:
-		return fmt.Sprintf("%s is not covered, because it also applies to other pods. %s.", p, keep)
+		return "it also applies to other pods"
 	case len(undescribed) > 0:
-		return fmt.Sprintf("%s is not covered, because no Service document describes %s. %s.", p, listWorkloads(undescribed), keep)
-	case slices.ContainsFunc(apps, func(a *app) bool { return a.hasDocument }):
-		return fmt.Sprintf("%s is not covered, because it selects pods that already have a Service document. Keep it.", p)
-	case len(converted) == len(p.rules):
-		return fmt.Sprintf("%s is covered. Delete it after the clients are enforced.", p)
-	case len(converted) == 0:
-		return fmt.Sprintf("%s is not covered, because it has no converted rule. Keep it.", p)
+		return "no Service document describes " + listWorkloads(undescribed)
+	case !slices.ContainsFunc(apps, func(a *app) bool { return implies(p.selector, a.labels) }):
+		return "it also protects future pods that lack the labels " + apps[0].labels.String()
 	}
-	return fmt.Sprintf("%s is partly converted. After the clients are enforced, remove its converted rules (%s), and import the rest.",
-		p, strings.Join(converted, ", "))
+	return ""
 }
 
-// convertRule adds the callers of one of p's rules to the services of a. The error says, as a clause, why it has added none.
-func (g *group) convertRule(m *manifests, p *policy, text json.RawMessage, a *app) error {
-	r, err := parseRule(text)
-	if err := cmp.Or(p.obstacle, err); err != nil {
-		return err
+// implies reports whether all pods that match one selector also match another.
+func implies(selector, other labels.Set) bool { return other.AsSelectorPreValidated().Matches(selector) }
+
+// compareWithDocuments records what p grants to the apps that already have documents. Those grants only lead to warnings.
+func (g *group) compareWithDocuments(m *manifests, p *policy, apps []*app) {
+	p.isReplaceable = true
+	for _, text := range p.rules {
+		r, err := g.checkRule(m, p, text, apps)
+		p.isReplaceable = p.isReplaceable && err == nil
+		for _, a := range apps {
+			if err == nil && a.hasDocument {
+				g.grantRule(m, p, r, a)
+			}
+		}
 	}
-	pods := m.allPodsWith(a.labels)
-	if slices.ContainsFunc(pods, func(w *workload) bool { return !w.isJob() && !p.selects(w) }) {
-		return fmt.Errorf("the policy may select only some pods of app %s", a.name)
+}
+
+// checkRule parses one of p's rules. The error says, as a clause, why the clients of apps can't replace the rule.
+func (g *group) checkRule(m *manifests, p *policy, text json.RawMessage, apps []*app) (*rule, error) {
+	r, err := parseRule(text, p.namespace)
+	if err != nil {
+		return nil, err
 	}
-	if r.needsHTTP() && slices.ContainsFunc(pods, m.isAmbient) {
-		return errors.New("it has methods or paths, so it allows nothing in ambient mode")
+	for _, a := range apps {
+		pods := m.allPodsWith(a.labels)
+		if slices.ContainsFunc(pods, func(w *workload) bool { return !w.isJob() && !p.selects(w) }) {
+			return nil, fmt.Errorf("the policy may select only some pods of app %s", a.name)
+		}
+		protectsMore := func(other *policy) bool { return !implies(labels.Merge(other.selector, a.labels), p.selector) }
+		if i := slices.IndexFunc(a.policies, protectsMore); i >= 0 {
+			return nil, fmt.Errorf("a client would also reach the future pods of app %s that only %s selects", a.name, a.policies[i])
+		}
+		if r.needsHTTP() && slices.ContainsFunc(pods, m.isAmbient) {
+			return nil, errors.New("it has methods or paths, so it allows nothing in ambient mode")
+		}
+		if err := r.checkPorts(a); err != nil {
+			return nil, err
+		}
 	}
-	if err := r.checkPorts(a); err != nil {
-		return err
-	}
-	if i := slices.IndexFunc(r.callers, func(id identity) bool { return slices.Contains(g.replacedAccounts, id) }); i >= 0 {
-		return fmt.Errorf("the patch replaces service account %s: name the new accounts in the policy, and run init again",
+	if i := slices.IndexFunc(r.callers, func(c caller) bool { return slices.Contains(g.replacedAccounts, c.identity) }); i >= 0 {
+		return nil, fmt.Errorf("the patch replaces service account %s: name the new accounts in the policy, and run init again",
 			r.callers[i].account)
 	}
+	return r, nil
+}
 
-	for _, id := range r.callers {
-		if r.allowsAllCalls() && id.includes(identity{g.namespace, a.account}) && !a.hasDocument {
+// grantRule adds the callers of r, a rule of p that has passed [group.checkRule], to the services of a.
+func (g *group) grantRule(m *manifests, p *policy, r *rule, a *app) {
+	for _, c := range r.callers {
+		if r.allowsAllCalls() && c.includes(identity{g.namespace, a.account}) && !a.hasDocument {
 			a.peers = v1.ReplicasAllow
 		}
 		for _, s := range a.services {
 			if allow := r.allowList(s); allow == nil || len(allow) > 0 {
-				s.granted = append(s.granted, grant{g.clientFor(m, id), allow, p})
+				s.granted = append(s.granted, grant{g.clientFor(m, c.identity), allow, p, c.isOfAnyTrustDomain})
 			}
 		}
 	}
-	return nil
 }

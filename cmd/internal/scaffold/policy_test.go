@@ -2,10 +2,12 @@ package scaffold
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"google.golang.org/protobuf/encoding/protojson"
 	security "istio.io/api/security/v1beta1"
 	"k8s.io/apimachinery/pkg/labels"
 	"pgregory.net/rapid"
@@ -23,9 +25,9 @@ import (
 // storeManifests has an app with two versions, and everything but a policy that could give access to it. Port 8080 of
 // the Service leads to another pod port than 8080.
 const storeManifests = `
-{apiVersion: v1, kind: Pod, metadata: {name: store-1, labels: {app: store, version: v1}}, spec: {serviceAccountName: store}}
+{apiVersion: v1, kind: Pod, metadata: {name: store-1, labels: {app: store, color: blue, version: v1}}, spec: {serviceAccountName: store}}
 ---
-{apiVersion: v1, kind: Pod, metadata: {name: store-2, labels: {app: store, version: v2}}, spec: {serviceAccountName: store}}
+{apiVersion: v1, kind: Pod, metadata: {name: store-2, labels: {app: store, color: blue, version: v2}}, spec: {serviceAccountName: store}}
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}, spec: {serviceAccountName: web}}
 ---
@@ -67,11 +69,12 @@ func generatedPolicies(t *testing.T, documents string) (policies []*security.Aut
 	return policies
 }
 
-// A request is a call to a pod of the store. It has no method on a TCP port.
+// A request is a call to a pod of the store. It has no method on a TCP port. The version "next" is a later release, which
+// has other labels.
 type request struct{ version, principal, port, method, path string }
 
 func allRequests() (all []request) {
-	for _, version := range []string{"v1", "v2"} {
+	for _, version := range []string{"v1", "v2", "next"} {
 		for _, principal := range []string{
 			"", "cluster.local/ns/shop/sa/web", "cluster.local/ns/shop/sa/store", "cluster.local/ns/shop/sa/job", "cluster.local/ns/bank/sa/web",
 			"cluster.local/ns/shop/sa/bank-web", "cluster.local/ns/istio-system/sa/in", "cluster.local/ns/istio-system/sa/other", "b.example/ns/shop/sa/web",
@@ -93,7 +96,10 @@ func allRequests() (all []request) {
 // evaluate applies ALLOW policies as a sidecar does, for the fields that drawPolicy and the generated policies use. It shares no code with
 // the product. TestAdoption checks the conversion with real sidecars.
 func (r request) evaluate(policies []*security.AuthorizationPolicy) (isAllowed, isSelected bool) {
-	pod := labels.Set{"app": "store", "version": r.version, "security.istio.io/tlsMode": "istio"}
+	pod := labels.Set{"app": "store", "color": "blue", "version": r.version, "security.istio.io/tlsMode": "istio"}
+	if r.version == "next" {
+		pod["color"] = "green"
+	}
 	for _, p := range policies {
 		if labels.SelectorFromValidatedSet(p.Selector.GetMatchLabels()).Matches(pod) {
 			isSelected = true
@@ -116,7 +122,8 @@ func (r request) matches(rule *security.Rule) bool {
 	hasSource, hasOperation := len(rule.From) == 0, len(rule.To) == 0
 	for _, from := range rule.From {
 		s := from.Source
-		hasSource = hasSource || (match(s.Principals, s.NotPrincipals, r.principal) && match(s.Namespaces, s.NotNamespaces, namespace))
+		hasAccount := match(s.ServiceAccounts, nil, namespace+"/"+r.principal[strings.LastIndexByte(r.principal, '/')+1:])
+		hasSource = hasSource || (match(s.Principals, s.NotPrincipals, r.principal) && match(s.Namespaces, s.NotNamespaces, namespace) && hasAccount)
 	}
 	for _, to := range rule.To {
 		op := to.Operation
@@ -141,6 +148,7 @@ func drawPolicy(rt *rapid.T) string {
 	source := func() string {
 		return "{source: {" + one("principals: [cluster.local/ns/shop/sa/web]", "principals: [cluster.local/ns/shop/sa/store]", "namespaces: [shop]",
 			"principals: [cluster.local/ns/bank/sa/web, cluster.local/ns/shop/sa/job]", "principals: [cluster.local/ns/istio-system/sa/in]", "namespaces: [bank]",
+			one("serviceAccounts: [shop/web, bank/web]", `principals: ["cluster.local/ns/bank/sa/*"]`, "namespaces: [shop, bank], principals: [cluster.local/ns/bank/sa/web]"),
 			one("principals: [b.example/ns/shop/sa/web]", `principals: ["*/sa/web"]`, "namespaces: [shop], notPrincipals: [cluster.local/ns/shop/sa/web]",
 				"namespaces: [shop], principals: [cluster.local/ns/bank/sa/web]")) + "}}"
 	}
@@ -153,7 +161,7 @@ func drawPolicy(rt *rapid.T) string {
 		from, to := "from: "+list(1, source), "to: "+list(1, operation)
 		return "{" + one(from+", "+to, from+", "+to, from, one(to, from+`, when: [{key: "request.headers[a]", values: [b]}]`)) + "}"
 	}
-	selector := one("app: store", "app: store", "app: store", "", "version: v1", "security.istio.io/tlsMode: istio")
+	selector := one("app: store", "app: store", "app: store", "app: store, color: blue", "", "version: v1", "security.istio.io/tlsMode: istio")
 	return "{selector: {matchLabels: {" + selector + "}}, rules: " + list(0, rule) + "}"
 }
 
@@ -164,6 +172,8 @@ func TestConversionKeepsVerdicts(t *testing.T) {
 	replacedRules := 0
 	rapid.Check(t, func(rt *rapid.T) {
 		manifests := storeManifests + rapid.SampledFrom([]string{"", secondService}).Draw(rt, "second Service")
+		selector := rapid.SampledFrom([]string{"app: store", "app: store", "app: store, color: blue"}).Draw(rt, "the Services' selector")
+		manifests = strings.ReplaceAll(manifests, "selector: {app: store}", "selector: {"+selector+"}")
 		var originals []*security.AuthorizationPolicy
 		for i := range rapid.IntRange(1, 3).Draw(rt, "policies") {
 			spec := drawPolicy(rt)
@@ -183,7 +193,7 @@ func TestConversionKeepsVerdicts(t *testing.T) {
 				return strings.Contains(strings.ReplaceAll(documents, "\n#", ""), fmt.Sprintf("shop/p%d is %s", i, text))
 			}
 			for n := range p.Rules {
-				if says(fmt.Sprintf("partly converted. After the clients are enforced, remove its converted rules (%d)", n+1)) {
+				if says(fmt.Sprintf("partly converted. After the clients are enforced wherever it is installed, remove its converted rules (%d)", n+1)) {
 					rest.Rules = slices.Delete(slices.Clone(p.Rules), n, n+1)
 				}
 			}
@@ -191,6 +201,18 @@ func TestConversionKeepsVerdicts(t *testing.T) {
 				replacedRules += len(p.Rules)
 			} else {
 				kept = append(kept, rest)
+			}
+
+			// The list must accept exactly what stays of the policy, unless the policy's label is only added to running pods.
+			text, _ := protojson.Marshal(rest)
+			digest, _ := resource.PolicyRules(text)
+			isListed := regexp.MustCompile(fmt.Sprintf(`name: p%d, action: ALLOW, (namespace: istio-system}|digest: "?%s)`, i, digest)).MatchString(documents)
+			mustBeListed := !says("covered") && len(rest.Rules) > 0 && p.Selector.GetMatchLabels()["security.istio.io/tlsMode"] == ""
+			if isListed != mustBeListed {
+				rt.Fatalf("p%d is listed with the digest %s: %t\n%s---\n%s", i, digest, isListed, manifests, documents)
+			}
+			if !says("covered") && !says("partly") && regexp.MustCompile(fmt.Sprintf(`clients come from \S+ \S+/p%d`, i)).MatchString(documents) {
+				rt.Fatalf("p%d stays, but has clients:\n%s---\n%s", i, manifests, documents)
 			}
 		}
 
@@ -282,11 +304,62 @@ func TestSurroundingsGiveNoAccess(t *testing.T) {
 		"enforced-pods":   {input: ingress + enforced},
 		"other-group":     {ofAPI + enforced + group("other", "app: api", "web"), Options{Group: "other"}},
 
+		"future-pods": {input: ofPart},
+		"sources": {input: policyManifest("shop", "p", `{selector: {matchLabels: {app: api}}, rules: [
+			{from: [{source: {namespaces: [edge], principals: [cluster.local/ns/edge/sa/proxy]}}]}, {from: [{source: {serviceAccounts: [web, bank/till]}}]},
+			{from: [{source: {principals: ["cluster.local/ns/jobs/sa/*"]}}]}, {from: [{source: {namespaces: [edge], principals: [cluster.local/ns/shop/sa/web]}}]}]}`)},
+		"own-gateway": {input: `---
+{apiVersion: v1, kind: Pod, metadata: {name: door, labels: {istio: door}, annotations: {inject.istio.io/templates: gateway}},
+  spec: {serviceAccountName: door, containers: [{name: istio-proxy, ports: [{containerPort: 15090}]}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: door}, spec: {type: LoadBalancer, selector: {istio: door}, ports: [{name: http, port: 80}]}}
+---
+{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: door}, spec: {selector: {istio: door}}}
+---
+{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: api}, spec: {gateways: [door], http: [{route: [{destination: {host: api}}]}]}}`},
+
 		"patch-into-policy":   {admit("app: api", "job") + pod("job", "app: job", "default"), Options{WantsPatch: true}},
 		"patch-out-of-policy": {admit("app: api", "default") + pod("job", "app: job", "default"), Options{WantsPatch: true}},
 	} {
 		test.options.Namespace, test.options.Clusters = "shop", []string{"a"}
 		manifests := pod("api", "app: api, part: shop", "api") + pod("web", "app: web", "web") + service("api", 80) + test.input
 		golden.Check(t, "testdata/policies/"+name+".yaml", describe(generate(t, manifests, test.options)))
+	}
+}
+
+// TestNextVersionOfKeptPolicies passes the documents together with a chart whose kept policies have changed.
+func TestNextVersionOfKeptPolicies(t *testing.T) {
+	options := Options{Namespace: "shop", Clusters: []string{"a"}}
+	chart := func(path string) string {
+		rules := "rules: [{to: [{operation: {paths: [" + path + "]}}]}]"
+		return storeManifests + policyManifest("shop", "everyone", "{rules: [{from: [{source: {namespaces: [bank]}}], to: [{operation: {paths: ["+path+"]}}]}]}") +
+			policyManifest("shop", "no-admin", "{action: DENY, "+rules+"}") + policyManifest("istio-system", "opa", "{action: CUSTOM, provider: {name: opa}, "+rules+"}")
+	}
+	documents := "---\n" + endAudit(string(generate(t, chart("/admin"), options).Documents))
+	if same := generate(t, chart("/admin")+documents, options); len(same.Documents)+len(same.Warnings) > 0 {
+		t.Errorf("with the same chart, the result is:\n%s", describe(same))
+	}
+	golden.Check(t, "testdata/policies/kept.yaml", documents+describe(generate(t, chart("/debug")+documents, options)))
+}
+
+func TestOtherRootNamespace(t *testing.T) {
+	istiod := func(namespace string) string {
+		return "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: istiod, namespace: " + namespace + "}, spec: {template: {metadata: {labels: {app: istiod}}}}}\n"
+	}
+	config := func(root string) string {
+		return "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: istio, namespace: istio-system}, data: {mesh: 'rootNamespace: " + root + "'}}\n"
+	}
+	const refusal = ` suggests that Istio's root namespace is "mesh", and not "istio-system": specify it with --root-namespace`
+	for _, c := range []struct{ input, flag, want string }{
+		{istiod("istio-system"), "", "<nil>"},
+		{istiod("mesh"), "", `Deployment "istiod"` + refusal},
+		{istiod("mesh"), "mesh", "<nil>"},
+		{istiod("mesh"), "istio-system", "<nil>"},
+		{istiod("mesh") + config("istio-system"), "", "<nil>"},
+		{istiod("istio-system") + config("mesh"), "", `ConfigMap "istio"` + refusal},
+	} {
+		if _, err := Generate(parseManifests(t, storeManifests+c.input), Options{Namespace: "shop", RootNamespace: c.flag}); fmt.Sprint(err) != c.want {
+			t.Errorf("with --root-namespace %q and\n%sgot %v, want %s", c.flag, c.input, err, c.want)
+		}
 	}
 }

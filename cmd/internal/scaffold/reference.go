@@ -37,8 +37,7 @@ func (g *group) addReferences(m *manifests) {
 		case "DestinationRule.networking.istio.io":
 			s := g.serviceOfHost(text(o.Object, "spec", "host"), namespace)
 			if s != nil && len(find(o.Object, "spec", "trafficPolicy")) > 0 {
-				s.todos.add("%s applies only to callers in the same cluster, and conflicts with trafficPolicy. For callers in other clusters, move its settings to trafficPolicy.",
-					name)
+				s.addCommonTodo("These objects apply only to callers in the same cluster, and conflict with trafficPolicy. For callers in other clusters, move their settings to trafficPolicy", name)
 			}
 		case "ServiceMonitor.monitoring.coreos.com", "PodMonitor.monitoring.coreos.com":
 			g.addMonitor(o, name, namespace)
@@ -48,8 +47,7 @@ func (g *group) addReferences(m *manifests) {
 			}
 		case "Sidecar.networking.istio.io":
 			if namespace == g.namespace {
-				g.todos.add("%s limits the hosts that its pods can call. To let them call global names, it must import \"./*.mesh.internal\".",
-					name)
+				g.todos.addToList(`These Sidecars limit the hosts that their pods can call. To let the pods call global names, they must import "./*.mesh.internal"`, o.GetName())
 			}
 		case "NetworkPolicy.networking.k8s.io":
 			if namespace == g.namespace {
@@ -90,8 +88,7 @@ func (g *group) addIngress(o *unstructured.Unstructured, name, namespace string)
 		case class == "istio":
 			s.admitRoute(name, client{})
 		default:
-			s.todos.add("%s routes calls to this service. Admit its ingress controller before you turn off audit mode: see `meshwright help tasks/infrastructure`.",
-				name)
+			s.addCommonTodo("Admit the ingress controllers of these objects before you turn off audit mode (see `meshwright help tasks/infrastructure`)", name)
 		}
 	}
 }
@@ -115,8 +112,8 @@ func (g *group) addRoute(m *manifests, o *unstructured.Unstructured, name, names
 			case s.isRestricted():
 				s.withholdRoute(name)
 			default:
-				s.todos.add("%s routes calls from Gateway %s/%s to this service. Admit that gateway before you turn off audit mode: see `meshwright help tasks/infrastructure`.",
-					name, parentNamespace, parentName)
+				s.addCommonTodo("Admit the gateways of these routes before you turn off audit mode (see `meshwright help tasks/infrastructure`)",
+					name+" from Gateway "+parentNamespace+"/"+parentName)
 			}
 		}
 	}
@@ -174,21 +171,18 @@ func (s *service) admitRoute(route string, gateway client) {
 	}
 	s.declared = append(s.declared, gateway)
 	if gateway.app == nil {
-		s.todos.add("The ingress gateway is a client, because %s routes its calls to this service. The gateway must be in the cluster record.",
-			route)
+		s.addCommonTodo("The ingress gateway must be in the cluster record. It is a client because of these routes", route)
 	}
 }
 
 func (s *service) withholdRoute(route string) {
-	s.todos.add("%s routes a gateway's calls to this service, but adds no client, because your policies decide which of those calls are allowed. If it uses subsets, read `meshwright help reference/failover` before you add a client in another cluster.",
-		route)
+	s.addCommonTodo("These routes from a gateway add no client, because your policies decide which of their calls are allowed. If one uses subsets, read `meshwright help reference/failover` before you add a client in another cluster", route)
 }
 
 // noteOwnRoutes says which callers bypass the manifests' own routes. s may be nil.
 func (s *service) noteOwnRoutes(object string) {
 	if s != nil {
-		s.todos.add("%s routes only the calls to this service's Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass it: see `meshwright help tasks/canary`.",
-			object)
+		s.addCommonTodo("These objects route only the calls to a Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass them (see `meshwright help tasks/canary`)", object)
 	}
 }
 
@@ -261,7 +255,7 @@ func (g *group) addPermissivePorts(o *unstructured.Unstructured, name string) {
 		}
 		for port := range modes {
 			if mode := text(modes, port, "mode"); mode == "PERMISSIVE" || mode == "DISABLE" {
-				a.services[0].todos.add("%s accepts plaintext on pod port %s, and enforcing may refuse those calls. To admit them, see `meshwright help tasks/infrastructure`.",
+				a.services[0].todos.add("%s accepts plaintext on pod port %s, and enforcing may refuse those calls. The cluster is degraded until you admit them, or remove the exception: see `meshwright help tasks/infrastructure`.",
 					name, port)
 			}
 		}
@@ -277,8 +271,7 @@ func (g *group) addNetworkPolicy(o *unstructured.Unstructured, name string) {
 	}
 	for _, a := range g.apps {
 		if len(a.services) > 0 && selectorAt(o, "spec", "podSelector").Matches(labels.Set(a.workloads[0].Template.Labels)) {
-			a.services[0].todos.add("%s also restricts the callers of these pods. It must admit each client, and the east-west gateway's pods for clients in other clusters.",
-				name)
+			a.services[0].addCommonTodo("These objects also restrict callers. They must admit each client, and the east-west gateway's pods for clients in other clusters", name)
 		}
 	}
 }

@@ -19,14 +19,21 @@ import (
 // A rule is a rule of an ALLOW policy that has only the fields that clients can express. See
 // https://istio.io/latest/docs/reference/config/security/authorization-policy/#Rule.
 type rule struct {
-	callers    []identity
+	callers    []caller
 	operations []operation // a call must match one; there is at least one
 }
 
-// A source must have either principals or namespaces.
+// A caller is an identity that a rule admits.
+type caller struct {
+	identity
+	isOfAnyTrustDomain bool // the rule also admits the identity from other clusters, unlike a client
+}
+
+// A source matches the callers that match all of its lists.
 type source struct {
-	Principals []string `json:"principals"`
-	Namespaces []string `json:"namespaces"`
+	Principals      []string `json:"principals"`
+	Namespaces      []string `json:"namespaces"`
+	ServiceAccounts []string `json:"serviceAccounts"`
 }
 
 // An operation matches the calls that match all of its lists. An empty list matches any call.
@@ -37,13 +44,13 @@ type operation struct {
 }
 
 var (
-	exactPrincipal = regexp.MustCompile(`^cluster\.local/ns/([^/*]+)/sa/([^/*]+)$`)
+	localPrincipal = regexp.MustCompile(`^cluster\.local/ns/([^/*]+)/sa/([^/*]+|\*)$`)
 	// A client's methods are converted to uppercase, so "get" would start to match calls.
 	exactMethod = regexp.MustCompile(`^([A-Z]+|\*)$`)
 )
 
-// parseRule decodes a rule. The error says, as a clause, why clients can't express the rule.
-func parseRule(text json.RawMessage) (*rule, error) {
+// parseRule decodes a rule of a policy in namespace. The error says, as a clause, why clients can't express the rule.
+func parseRule(text json.RawMessage, namespace string) (*rule, error) {
 	var spec struct {
 		From []struct {
 			Source source `json:"source"`
@@ -65,7 +72,7 @@ func parseRule(text json.RawMessage) (*rule, error) {
 
 	r := &rule{}
 	for _, from := range spec.From {
-		callers, err := from.Source.identities()
+		callers, err := from.Source.callers(namespace)
 		if err != nil {
 			return nil, err
 		}
@@ -83,22 +90,43 @@ func parseRule(text json.RawMessage) (*rule, error) {
 	return r, nil
 }
 
-func (s source) identities() (out []identity, _ error) {
-	if (len(s.Principals) == 0) == (len(s.Namespaces) == 0) {
-		return nil, errors.New("a source must have either principals or namespaces")
+func (s source) callers(policyNamespace string) (out []caller, _ error) {
+	switch others := len(s.Principals) + len(s.Namespaces); {
+	case others+len(s.ServiceAccounts) == 0:
+		return nil, errors.New("it admits any caller")
+	case others > 0 && len(s.ServiceAccounts) > 0:
+		return nil, errors.New("it combines serviceAccounts with principals or namespaces, which Istio rejects")
+	}
+
+	for _, name := range s.ServiceAccounts {
+		id := identity{policyNamespace, name}
+		if namespace, account, isQualified := strings.Cut(name, "/"); isQualified {
+			id = identity{namespace, account}
+		}
+		if cmp.Or(field.CheckDNSLabel(id.namespace), field.CheckDNSName(id.account)) != "" {
+			return nil, fmt.Errorf("%q is not an exact service account", name)
+		}
+		out = append(out, caller{id, true})
 	}
 	for _, principal := range s.Principals {
-		m := exactPrincipal.FindStringSubmatch(principal)
-		if m == nil || cmp.Or(field.CheckDNSLabel(m[1]), field.CheckDNSName(m[2])) != "" {
+		m := localPrincipal.FindStringSubmatch(principal)
+		if m == nil || field.CheckDNSLabel(m[1]) != "" || (m[2] != v1.AnyAccount && field.CheckDNSName(m[2]) != "") {
 			return nil, fmt.Errorf("%q is not an exact principal of cluster.local", principal)
 		}
-		out = append(out, identity{m[1], m[2]})
+		if len(s.Namespaces) > 0 && !slices.Contains(s.Namespaces, m[1]) {
+			return nil, fmt.Errorf("the namespaces beside %q don't list its namespace", principal)
+		}
+		out = append(out, caller{identity{m[1], m[2]}, false})
 	}
+	if len(out) > 0 {
+		return out, nil
+	}
+
 	for _, namespace := range s.Namespaces {
 		if field.CheckDNSLabel(namespace) != "" {
 			return nil, fmt.Errorf("%q is not an exact namespace", namespace)
 		}
-		out = append(out, identity{namespace, v1.AnyAccount})
+		out = append(out, caller{identity{namespace, v1.AnyAccount}, true})
 	}
 	return out, nil
 }

@@ -26,6 +26,14 @@ type service struct {
 	granted           []grant // from the policies of a restricted app
 
 	notes, todos, findings comments
+	commonTodos            []commonTodo // the output says each kind once, for all services
+}
+
+// A commonTodo is a TODO that many objects cause, such as each VirtualService.
+type commonTodo struct{ heading, object string }
+
+func (s *service) addCommonTodo(heading, object string) {
+	s.commonTodos = append(s.commonTodos, commonTodo{heading, object + " (for " + s.source.Name + ")"})
 }
 
 func newService(a *app, source *kubernetesService, workloads []*workload) *service {
@@ -114,11 +122,17 @@ func withUnnamedFirst(ports []v1.ServicePort) []v1.ServicePort {
 	return ports
 }
 
-// spec returns the spec of a new document with the given authorization mode. A service that has only open ports is always open.
-func (s *service) spec(mode string) (spec v1.ServiceDocumentSpec) {
+// spec returns the spec of a new document in namespace, with the given authorization mode.
+// A service that has only open ports is always open.
+func (s *service) spec(mode, namespace string) (spec v1.ServiceDocumentSpec) {
 	spec.Headless = s.isHeadless
 	spec.Authorization = mode
 	spec.CallsBetweenReplicas = s.app.peers
+	for _, kept := range s.app.kept {
+		if entry := kept.version.For(namespace); !slices.Contains(spec.KeptPolicies, entry) {
+			spec.KeptPolicies = append(spec.KeptPolicies, entry)
+		}
+	}
 
 	ports := slices.DeleteFunc(slices.Clone(s.ports), func(p v1.ServicePort) bool { return slices.Contains(s.open, p.PodPort()) })
 	if len(ports) > 0 {
@@ -185,9 +199,8 @@ func (s *service) explainPolicies(mode string) {
 		if slices.ContainsFunc(g.allow, hasPath) {
 			s.notes.add("Enforcing rules with paths makes the port refuse all paths with an encoded slash (%%2F).")
 		}
-		if g.app.account == v1.AnyAccount {
-			s.notes.add("Client %s admits its namespace only in this cluster's trust domain, so callers in other clusters lose their access.",
-				g.name())
+		if g.isOfAnyTrustDomain {
+			s.notes.addToList("These clients match only this cluster's trust domain, so their callers in other clusters lose their access", g.name())
 		}
 	}
 }

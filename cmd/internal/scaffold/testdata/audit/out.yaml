@@ -1,5 +1,5 @@
-# TODO: The apps carts and orders can't be told apart, because they all run as service account default, so all pods with
-#       that account have the same access.
+# TODO: All pods that run as one of these service accounts have the same access, because they can't be told apart:
+#       default.
 # TODO: The audit shows calls to app gone, which is not in the manifests.
 # TODO: The audit shows calls to port 9090 of app catalog, which is not the targetPort of any service. If the app's own
 #       pods call it, list it in a headless Service with appProtocol: tcp. If it is a metrics port, add it to openPorts,

@@ -1,7 +1,7 @@
+# TODO: All pods that run as one of these service accounts have the same access, because they can't be told apart:
+#       default.
 # TODO: Callers were reported by 9 of the 10 clusters that run an audited service. Each agent keeps a limited number of
 #       records, for at most 24 hours and only until it restarts, so check for infrequent callers.
-# TODO: The apps carts and orders can't be told apart, because they all run as service account default, so all pods with
-#       that account have the same access.
 # TODO: The clients may be incomplete: callers are missing from 1 of 10 clusters, which don't report calls. Reports
 #       require an agent, sidecars, and reportFailedCalls in the cluster record.
 # TODO: The clients may be incomplete: recent callers are missing from 2 of 10 clusters, whose agents are offline.

@@ -1,7 +1,5 @@
-# TODO: The app etcd can't be told apart from other pods that run as service account default, so all pods with that
-#       account have the same access.
-# TODO: The apps orders-primary and orders-read can't be told apart, because they all run as service account orders, so
-#       all pods with that account have the same access.
+# TODO: All pods that run as one of these service accounts have the same access, because they can't be told apart:
+#       default, orders.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}

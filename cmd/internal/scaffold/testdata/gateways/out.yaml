@@ -1,3 +1,8 @@
+# TODO: Admit the gateways of these routes before you turn off audit mode (see `meshwright help tasks/infrastructure`):
+#       HTTPRoute all from Gateway shop/manual (for web), HTTPRoute all from Gateway shop/other (for web).
+# TODO: These routes from a gateway add no client, because your policies decide which of their calls are allowed. If one
+#       uses subsets, read `meshwright help reference/failover` before you add a client in another cluster: HTTPRoute
+#       all (for store).
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: shop, project: shop}
@@ -19,11 +24,8 @@ spec:
   - apps: [door, edge-porter, store, web]
     clusters: [shop-1]
 ---
-# AuthorizationPolicy shop/store is covered. Delete it after the clients are enforced.
+# AuthorizationPolicy shop/store is covered. After the clients are enforced wherever it is installed, delete it.
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
-# TODO: HTTPRoute all routes a gateway's calls to this service, but adds no client, because your policies decide which
-#       of those calls are allowed. If it uses subsets, read `meshwright help reference/failover` before you add a
-#       client in another cluster.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: store, project: shop, group: shop}
@@ -34,10 +36,6 @@ spec:
   callsBetweenReplicas: deny
   targetPort: 8080
 ---
-# TODO: HTTPRoute all routes calls from Gateway shop/manual to this service. Admit that gateway before you turn off
-#       audit mode: see `meshwright help tasks/infrastructure`.
-# TODO: HTTPRoute all routes calls from Gateway shop/other to this service. Admit that gateway before you turn off audit
-#       mode: see `meshwright help tasks/infrastructure`.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: shop}

@@ -1,5 +1,5 @@
-# TODO: The app ring can't be told apart from other pods that run as service account default, so all pods with that
-#       account have the same access.
+# TODO: All pods that run as one of these service accounts have the same access, because they can't be told apart:
+#       default.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: shop, project: shop}

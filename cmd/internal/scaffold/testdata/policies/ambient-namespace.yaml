@@ -26,5 +26,7 @@ spec:
   protocol: HTTP
   authorization: audit
   callsBetweenReplicas: deny
+  keptPolicies:
+  - {name: p, action: ALLOW, digest: 23857af170b1c7f9}
   targetPort: 80
 # warning: the apps use ambient mode, which has no audit. List the clients, and set "authorization: clients" before you apply new services

@@ -1,5 +1,5 @@
 # This service is new.
-# AuthorizationPolicy shop/p is covered. Delete it after the clients are enforced.
+# AuthorizationPolicy shop/p is covered. After the clients are enforced wherever it is installed, delete it.
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
 # These clients come from AuthorizationPolicy shop/p: web.
 # The scope keeps calls within each cluster. Remove it to let the clients call this service in other clusters.

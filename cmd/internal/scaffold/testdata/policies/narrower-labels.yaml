@@ -1,9 +1,6 @@
 # This service is new.
-# AuthorizationPolicy shop/p is not covered, because no Service document describes Pod api-2. Keep it. While it admits a
-# client, revoking that client has no effect.
+# AuthorizationPolicy shop/p is not covered, because no Service document describes Pod api-2. Keep it.
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
-# These clients come from AuthorizationPolicy shop/p: web.
-# The scope keeps calls within each cluster. Remove it to let the clients call this service in other clusters.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: api, project: default, group: shop}
@@ -12,6 +9,6 @@ spec:
   protocol: HTTP
   authorization: audit
   callsBetweenReplicas: deny
-  scope: cluster
+  keptPolicies:
+  - {name: p, action: ALLOW, digest: 58e75e3374792a38}
   targetPort: 80
-  clients: [web]

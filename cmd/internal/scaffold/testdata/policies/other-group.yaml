@@ -12,6 +12,8 @@ spec:
   protocol: HTTP
   authorization: clients
   callsBetweenReplicas: deny
+  keptPolicies:
+  - {name: p, action: ALLOW, digest: 58e75e3374792a38}
   targetPort: 90
 ---
 # This service is new.
@@ -26,4 +28,6 @@ spec:
   protocol: HTTP
   authorization: clients
   callsBetweenReplicas: deny
+  keptPolicies:
+  - {name: p, action: ALLOW, digest: 58e75e3374792a38}
   targetPort: 80

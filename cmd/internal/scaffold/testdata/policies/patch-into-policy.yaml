@@ -18,7 +18,7 @@ spec:
   - apps: [api, job, job-2, web]
     clusters: [a]
 ---
-# AuthorizationPolicy shop/p is covered. Delete it after the clients are enforced.
+# AuthorizationPolicy shop/p is covered. After the clients are enforced wherever it is installed, delete it.
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
 # These clients come from AuthorizationPolicy shop/p: job-2.
 apiVersion: meshwright.io/v1

@@ -29,6 +29,8 @@ spec:
   protocol: HTTP
   authorization: audit
   callsBetweenReplicas: deny
+  keptPolicies:
+  - {name: p, action: ALLOW, digest: d9151483a4394c2f}
   targetPort: 80
 # warning: AuthorizationPolicy p seems to name service account default, and must also name the new accounts
 # warning: anything outside the manifests that is granted to service account default, such as a role, an image pull secret or a cloud identity, must also be granted to the new accounts

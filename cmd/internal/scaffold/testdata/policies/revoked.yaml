@@ -11,6 +11,8 @@ spec:
   protocol: TCP
   authorization: clients
   callsBetweenReplicas: deny
+  keptPolicies:
+  - {name: store, action: ALLOW, digest: 676e2f41137c8696}
   targetPort: 7000
 # warning: Service store: AuthorizationPolicy shop/store allows calls from job that the document doesn't list. Add them to the document, or remove them from the policy.
 # warning: Service store: AuthorizationPolicy shop/store allows calls from web that the document doesn't list. Add them to the document, or remove them from the policy.

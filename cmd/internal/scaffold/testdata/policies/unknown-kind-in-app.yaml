@@ -1,3 +1,6 @@
+# TODO: These routes from a gateway add no client, because your policies decide which of their calls are allowed. If one
+#       uses subsets, read `meshwright help reference/failover` before you add a client in another cluster: Ingress in
+#       (for admin).
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: shop, project: shop}
@@ -14,15 +17,10 @@ spec:
   - apps: [admin, web]
     clusters: [a]
 ---
-# AuthorizationPolicy shop/p is not covered, because it has no converted rule. Keep it.
+# AuthorizationPolicy shop/p is not covered, because it also protects future pods that lack the labels app=api. Keep it.
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
 # TODO: End the audit of the services admin and api in one write. They share their pods, so enforcing one lets anyone
 #       call the ports of those that are still audited.
-# TODO: Ingress in routes a gateway's calls to this service, but adds no client, because your policies decide which of
-#       those calls are allowed. If it uses subsets, read `meshwright help reference/failover` before you add a client
-#       in another cluster.
-# TODO: Rule 1 of AuthorizationPolicy shop/p was not converted, because the policy may select only some pods of app
-#       admin.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: admin, project: shop, group: shop}

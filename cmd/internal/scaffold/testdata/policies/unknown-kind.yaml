@@ -14,10 +14,8 @@ spec:
   - apps: [api, web]
     clusters: [a]
 ---
-# AuthorizationPolicy shop/p is not covered, because no Service document describes CloneSet db. Keep it. While it admits
-# a client, revoking that client has no effect.
+# AuthorizationPolicy shop/p is not covered, because no Service document describes CloneSet db. Keep it.
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
-# These clients come from AuthorizationPolicy shop/p: web.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: api, project: shop, group: shop}
@@ -26,5 +24,6 @@ spec:
   protocol: HTTP
   authorization: audit
   callsBetweenReplicas: deny
+  keptPolicies:
+  - {name: p, action: ALLOW, digest: 58e75e3374792a38}
   targetPort: 80
-  clients: [web]

@@ -16,9 +16,9 @@ spec:
     clusters: [a]
 ---
 # This service is new.
-# AuthorizationPolicy shop/p is not covered, because it has no converted rule. Keep it.
+# AuthorizationPolicy shop/p is not covered, because it also protects future pods that lack the labels part=shop. Keep
+# it.
 # Enforcing refuses plaintext calls, even those that a policy allows. Clients reach only the ports that are listed here.
-# TODO: Rule 1 of AuthorizationPolicy shop/p was not converted, because the policy may select only some pods of app api.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: api, project: default, group: shop}
@@ -27,4 +27,6 @@ spec:
   protocol: HTTP
   authorization: audit
   callsBetweenReplicas: deny
+  keptPolicies:
+  - {name: p, action: ALLOW, digest: 58e75e3374792a38}
   targetPort: 80

@@ -1,5 +1,17 @@
-# TODO: Sidecar default limits the hosts that its pods can call. To let them call global names, it must import
-#       "./*.mesh.internal".
+# TODO: Admit the gateways of these routes before you turn off audit mode (see `meshwright help tasks/infrastructure`):
+#       HTTPRoute web from Gateway gateways/edge (for web).
+# TODO: Admit the ingress controllers of these objects before you turn off audit mode (see `meshwright help
+#       tasks/infrastructure`): Ingress web (for web).
+# TODO: The ingress gateway must be in the cluster record. It is a client because of these routes: VirtualService public
+#       (for web).
+# TODO: These Sidecars limit the hosts that their pods can call. To let the pods call global names, they must import
+#       "./*.mesh.internal": default.
+# TODO: These objects also restrict callers. They must admit each client, and the east-west gateway's pods for clients
+#       in other clusters: NetworkPolicy catalog (for catalog).
+# TODO: These objects apply only to callers in the same cluster, and conflict with trafficPolicy. For callers in other
+#       clusters, move their settings to trafficPolicy: DestinationRule affinity (for catalog).
+# TODO: These objects route only the calls to a Kubernetes name from within a cluster. Calls to the global name and
+#       calls from other clusters bypass them (see `meshwright help tasks/canary`): VirtualService canary (for catalog).
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: shop, project: shop}
@@ -36,12 +48,6 @@ spec:
   targetPort: 6443
   tlsMode: DISABLE
 ---
-# TODO: DestinationRule affinity applies only to callers in the same cluster, and conflicts with trafficPolicy. For
-#       callers in other clusters, move its settings to trafficPolicy.
-# TODO: NetworkPolicy catalog also restricts the callers of these pods. It must admit each client, and the east-west
-#       gateway's pods for clients in other clusters.
-# TODO: VirtualService canary routes only the calls to this service's Kubernetes name from within a cluster. Calls to
-#       the global name and calls from other clusters bypass it: see `meshwright help tasks/canary`.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: shop, group: shop}
@@ -70,12 +76,6 @@ spec:
   openPorts: [9443]
   targetPort: 8080
 ---
-# TODO: HTTPRoute web routes calls from Gateway gateways/edge to this service. Admit that gateway before you turn off
-#       audit mode: see `meshwright help tasks/infrastructure`.
-# TODO: Ingress web routes calls to this service. Admit its ingress controller before you turn off audit mode: see
-#       `meshwright help tasks/infrastructure`.
-# TODO: The ingress gateway is a client, because VirtualService public routes its calls to this service. The gateway
-#       must be in the cluster record.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: web, project: shop, group: shop}

@@ -1,5 +1,5 @@
-# TODO: DaemonSet node-agent was skipped, because its pods have no sidecar.
-# TODO: Deployment legacy was skipped, because its pods have no sidecar.
+# TODO: All pods that run as one of these service accounts have the same access, because they can't be told apart:
+#       default.
 # TODO: Service alias was skipped, because it is an alias. An ExternalService can describe db.example; kind: Injected.
 # TODO: Service legacy was skipped, because it selects pods without a sidecar.
 # TODO: Service manual was skipped, because it has no selector that identifies an app.
@@ -7,8 +7,7 @@
 # TODO: Service orphan was skipped, because it selects no workload in the manifests. If an operator creates or labels
 #       the Service's pods, add those pods to the manifests.
 # TODO: Service syslog was skipped, because it has no TCP port.
-# TODO: The apps cache, dns-2 and once can't be told apart, because they all run as service account default, so all pods
-#       with that account have the same access.
+# TODO: These workloads were skipped, because their pods have no sidecar: DaemonSet node-agent, Deployment legacy.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: shop, project: shop}

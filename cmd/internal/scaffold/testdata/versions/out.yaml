@@ -1,7 +1,6 @@
-# TODO: No service protects the ports of app cart-b. If this app is a version of another app, merge the two apps and
-#       keep only the labels that they share.
-# TODO: The apps cart and cart-b can't be told apart, because they all run as service account cart, so all pods with
-#       that account have the same access.
+# TODO: All pods that run as one of these service accounts have the same access, because they can't be told apart: cart.
+# TODO: No service protects the ports of these apps. If one is a version of another app, merge the two apps and keep
+#       only the labels that they share: cart-b.
 # TODO: The documents have no effect until the apps are placed on clusters. Add placements, or use --cluster.
 # TODO: The manifests specify no namespace. If the apps don't run in the default namespace, use --namespace.
 apiVersion: meshwright.io/v1
