@@ -44,12 +44,12 @@ func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
 			}
 		}
 	case *intent.IstioResourceSpec:
-		if !IsForZtunnel(spec.Resource.Kind) {
+		if !isForZtunnel(spec.Resource.Kind) {
 			return false
 		}
 		return isDefault || st.Get(unit.Path.Group()).GroupSpec().DataPlane.HasZtunnel()
 	case *v1.GeneratorResultSpec:
-		return isDefault && slices.ContainsFunc(GeneratedObjects(unit), func(o RawObject) bool { return IsForZtunnel(o.Object.Kind) })
+		return isDefault && slices.ContainsFunc(GeneratedObjects(unit), func(o RawObject) bool { return isForZtunnel(o.Object.Kind) })
 	}
 	return false
 }
@@ -64,9 +64,9 @@ func ConfiguresZtunnel(st *state.State, unit, cluster *intent.Object) bool {
 	return UsesAmbient(st, unit, cluster)
 }
 
-// IsForZtunnel reports whether istiod configures ztunnel from objects of the given kind. For that purpose,
+// isForZtunnel reports whether istiod configures ztunnel from objects of the given kind. For that purpose,
 // istiod reads them only from the API server.
-func IsForZtunnel(kind string) bool {
+func isForZtunnel(kind string) bool {
 	return slices.Contains([]string{"AuthorizationPolicy", "PeerAuthentication", "ServiceEntry", "WorkloadEntry"}, kind)
 }
 

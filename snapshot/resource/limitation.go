@@ -17,7 +17,7 @@ const firstWithoutWasmPlugins = 30
 // XDSLimitation explains why an object works only if istiod reads it from the API server, and what to do
 // instead. It returns "" if the object also works over xDS. release is Istio's minor release.
 //
-// A write warns about such an object, and an import leaves it in the cluster.
+// A write warns about such an object.
 func XDSLimitation(c *Config, release int) string {
 	switch c.Type.ID {
 	case ServiceEntry:

@@ -9,10 +9,10 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestImportedPolicy imports a policy from a Helm release while an agent keeps copies of the policies in the
-// API server. The agent must own the policy once the original is deleted, and must not delete it when the import
+// TestTakenOverPolicy takes over a policy from a Helm release while an agent keeps copies of the policies in the
+// API server. The agent must own the policy once the original is deleted, and must not delete it when the takeover
 // is undone.
-func TestImportedPolicy(t *testing.T) {
+func TestTakenOverPolicy(t *testing.T) {
 	node, flags := startHub(t)
 	c := Start(t)
 	node.Put(t, shop, `{metadata: {name: shop}, spec: {}}`)
@@ -37,12 +37,12 @@ func TestImportedPolicy(t *testing.T) {
 		})
 	}
 
-	node.Run(t, "", "cluster", "import", "edge/shop", "--kubeconfig", c.Kubeconfig)
+	node.Run(t, meshwright.IstioResources(t, "clusters: [shop]", original), "apply", "-f", "-")
 	awaitPolicy("Helm,edge/shop")
 	c.Kubectl(t, original, "delete", "-f", "-")
 	awaitPolicy("meshwright,edge/shop")
 
 	c.Kubectl(t, original, "replace", "-f", "-")
-	node.Run(t, "", "delete", "group", "imported/edge~v1~shop", "--cascade")
+	node.Run(t, "", "delete", "group", meshwright.OwnGroup, "--cascade")
 	awaitPolicy("Helm,")
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/why"
 )
 
@@ -60,15 +61,14 @@ func (f *fleet) checkInstallation(t *testing.T) {
 	s.await(t, "meshwright status edge/shop-1", `REPAIRED.*\nNamespace +\S* +shop `)
 }
 
-func (f *fleet) importObjects(t *testing.T) {
+func (f *fleet) takeOverObject(t *testing.T) {
+	const route = `{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: reviews, namespace: books},
+  spec: {hosts: [reviews], http: [{route: [{destination: {host: reviews}}]}]}}`
 	s := f.shop1
-	s.shell.Save(t, "mesh.yaml", `
-apiVersion: networking.istio.io/v1
-kind: VirtualService
-metadata: { name: reviews, namespace: books }
-spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }] }`)
-	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f mesh.yaml && meshwright cluster import edge/shop-1")
-	s.shell.Exec(t, "meshwright wait group imported/edge~v1~shop-1 --timeout 3m")
+	s.shell.Save(t, "original.yaml", route)
+	s.shell.Save(t, "own.yaml", meshwright.IstioResources(t, "clusters: [shop-1]", route))
+	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f original.yaml && meshwright apply -f own.yaml")
+	s.shell.Exec(t, "meshwright wait group "+meshwright.OwnGroup+" --timeout 3m")
 	s.follow(t, "delete virtualservice reviews")
 	s.await(t, "kubectl -n books get virtualservices", "No resources found")
 	s.await(t, istiodConfig, `reviews\.books`)

@@ -28,7 +28,7 @@ func TestPods(t *testing.T) {
 	f := newFleet(t)
 	for _, stage := range []stage{
 		{name: "Installation", run: f.checkInstallation},
-		{name: "Import", run: f.importObjects},
+		{name: "TakeOver", run: f.takeOverObject},
 
 		// Ordinary operations raise no alarm.
 		{name: "TwoIstiods", run: f.scaleIstiod, isOptional: true},
@@ -101,7 +101,7 @@ func readBlocks(t *testing.T) (blocks []*doctest.Block) {
 	isPartial := testing.Short() || strings.Contains(flag.Lookup("test.run").Value.String()+flag.Lookup("test.skip").Value.String(), "/")
 	for _, page := range []string{
 		"docs/tutorial/fleet.md", "docs/tasks/deployment.md", "docs/tasks/mesh-ca.md", "docs/tasks/cluster.md",
-		"docs/tasks/import.md", "docs/tasks/emergency.md",
+		"docs/reference/intents.md", "docs/tasks/emergency.md",
 		"docs/tasks/delivery.md", "docs/tasks/upgrade-istio.md", "docs/tasks/leave.md", "docs/tasks/team.md", "docs/tasks/monitoring.md",
 	} {
 		if isPartial {

@@ -43,6 +43,12 @@ func TestJoinRunningIstio(t *testing.T) {
 	s.installStockIstio(t)
 	s.deployDepot(t)
 
+	s.shell.Save(t, "gateway.yaml", `{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: cross-network-gateway, namespace: istio-system},
+  spec: {selector: {istio: eastwestgateway}, servers: [{port: {number: 15443, name: tls, protocol: TLS}, tls: {mode: AUTO_PASSTHROUGH}, hosts: ["*.local"]}]}}`)
+	s.shell.Exec(t, "kubectl create -f gateway.yaml")
+	s.follow(t, "custom-columns")
+	s.shell.Exec(t, "kubectl delete -f gateway.yaml")
+
 	calls := &steadyCalls{clusters: map[string]*cluster{s.Name: s}, domain: "svc.cluster.local"}
 	defer calls.check(t)
 	keepCalling := func(client, service string, status int) {

@@ -23,11 +23,10 @@ func newCluster(conn *cli.Connection, list *cobra.Command) *cobra.Command {
 		RunE:    cli.ShowHelp,
 	}
 	cmd.AddCommand(list, newAdd(conn), newValues(conn), newGateways(conn), newTokens(conn), newRequests(conn), newApprove(conn),
-		newDeny(conn),
-		newImport(conn), newAnalyze(conn), newQuarantine(conn), newRetire(conn), newRelease(conn), newResume(conn))
+		newDeny(conn), newAnalyze(conn), newQuarantine(conn), newRetire(conn), newRelease(conn), newResume(conn))
 	cli.Group(cmd, "Add clusters:", "list", "add", "values", "gateways")
 	cli.Group(cmd, "Admit agents:", "tokens", "requests", "approve", "deny")
-	cli.Group(cmd, "Work with existing Istio objects:", "import", "analyze")
+	cli.Group(cmd, "Check Istio objects:", "analyze")
 	cli.Group(cmd, "Take clusters out of service, and back:", "quarantine", "retire", "release", "resume")
 	return cmd
 }

@@ -234,13 +234,8 @@ func (a *APIServer) watch(
 	})
 }
 
-// ListAll returns all objects of kind, or nil if the cluster does not serve the kind. It falls back to another
-// API version, because an older cluster may not serve the requested version.
-func (a *APIServer) ListAll(ctx context.Context, kind schema.GroupVersionKind) ([]unstructured.Unstructured, error) {
-	return a.listSelected(ctx, kind, metav1.NamespaceAll, "")
-}
-
-// listSelected is like ListAll for the objects of a namespace that match a label selector.
+// listSelected returns the objects of a namespace that match a label selector, or nil if the cluster does not serve the kind. It falls
+// back to another API version, because an older cluster may not serve the requested version.
 func (a *APIServer) listSelected(
 	ctx context.Context,
 	kind schema.GroupVersionKind,

@@ -62,7 +62,7 @@ function groupChanges(changes) {
   return groups;
 }
 
-/** Lists changes. A large write, such as an import, is collapsed into one item, and so are consecutive enrollments. */
+/** Lists changes. A large write is collapsed into one item, and so are consecutive enrollments. */
 export function changeItems(all) {
   return groupChanges(all).flatMap(({ enrolls, changes }) => {
     if (changes.length <= (enrolls ? 1 : maxListed)) return changes.map(changeItem);

@@ -123,23 +123,17 @@ func answers(t *testing.T, i *istiod.Istiod) map[string]*proxy.Config {
 	return out
 }
 
-// TestImport takes over a running mesh that consists of Bookinfo and 200 more objects. Calls continue
-// throughout, and istiod must serve the same proxy configuration after each step. Finally, the
-// import is undone.
-func TestImport(t *testing.T) {
+// TestTakeOver moves a running mesh, which consists of Bookinfo and 200 more objects, into IstioResources. Calls continue
+// throughout, and istiod must serve the same proxy configuration after each step. Finally, the takeover is undone.
+func TestTakeOver(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
 	one := grpcecho.StartServerAt(t, "v1", "127.0.3.1:0")
 	grpcecho.StartServerAt(t, "v2", fmt.Sprintf("127.0.3.2:%d", one.Port()))
 	for _, namespace := range []string{"istio-system", "bookinfo", "mesh"} {
 		c.Kubectl(t, "", "create", "namespace", namespace)
 	}
-	// If two VirtualServices have the same host, istiod uses the older one, regardless of their names.
-	const route = `{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: %s, namespace: mesh}, spec: {hosts: [app-2], http: [{timeout: %s, route: [{destination: {host: app-2}}]}]}}`
-	applyOriginals := func() {
-		c.Kubectl(t, fmt.Sprintf(route, "z-first", "7s"), "apply", "-f", "-")
-		time.Sleep(time.Second) // creation timestamps have a resolution of one second
-		c.Kubectl(t, bookinfo(t, one.Port())+"---"+meshObjects(one.Port()), "apply", "-f", "-")
-	}
+	originals := bookinfo(t, one.Port()) + "---" + meshObjects(one.Port())
+	applyOriginals := func() { c.Kubectl(t, originals, "apply", "-f", "-") }
 	applyOriginals()
 	node.Put(t, intent.Path(istiodCluster).URL(), "{metadata: {name: a}, spec: {configSourceHosts: [127.0.0.2], istio: {version: '1.30'}}}")
 	cluster := strings.Replace(strings.TrimPrefix(istiodCluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
@@ -160,38 +154,32 @@ func TestImport(t *testing.T) {
 			t.Errorf("%s, the API server has %d objects, want %d", when, n, inCluster)
 		}
 	}
-	const all, left = 13 + 1 + 4*meshServices, 2 // an EnvoyFilter and a WasmPlugin stay
+	const all, left = 13 + 4*meshServices, 2 // an EnvoyFilter and a WasmPlugin stay
 
-	plan := node.Run(t, "", "cluster", "import", cluster, "--kubeconfig", c.Kubeconfig, "--dry-run")
-	if n := strings.Count(plan, " take "); n != all-left || strings.Count(plan, " leave ") != left {
-		t.Errorf("the plan takes %d objects, want %d:\n%s", n, all-left, plan)
-	}
-	if !strings.Contains(plan, "it currently has no effect: no pod matches its selector") {
-		t.Errorf("the cluster has no pods, and the plan does not name the consequence:\n%s", plan)
-	}
-	node.Run(t, "", "cluster", "import", cluster, "--kubeconfig", c.Kubeconfig)
-	waitForImport(t, c, i, all-left)
-	check("after the import", all)
+	taken := strings.Join(slices.DeleteFunc(strings.Split(originals, "\n---"), func(object string) bool {
+		return strings.Contains(object, "kind: EnvoyFilter") || strings.Contains(object, "kind: WasmPlugin")
+	}), "\n---")
+	node.Run(t, meshwright.IstioResources(t, "clusters: ["+cluster+"]", taken), "apply", "-f", "-")
+	waitForCopies(t, c, i, all-left)
+	check("after the takeover", all)
 
-	for _, command := range meshwright.DeleteOriginals(plan) {
-		c.Kubectl(t, "", strings.Fields(command)...)
-	}
+	c.Kubectl(t, taken, "delete", "--wait=false", "-f", "-")
 	waitForProxies(t, c, i)
 	check("after deleting the originals", left)
 
 	applyOriginals()
 	waitForProxies(t, c, i)
-	node.Run(t, "", "delete", "group", "imported/"+strings.Replace(cluster, "/", "~v1~", 1), "--cascade")
-	waitForImport(t, c, i, 0)
-	check("after undoing the import", all)
+	node.Run(t, "", "delete", "group", meshwright.OwnGroup, "--cascade")
+	waitForCopies(t, c, i, 0)
+	check("after undoing the takeover", all)
 	close(callers.stop)
 	callers.wg.Wait()
 }
 
-// waitForImport waits until an istiod uses exactly want objects from Meshwright.
-func waitForImport(t *testing.T, c *Cluster, i *istiod.Istiod, want int) {
+// waitForCopies waits until an istiod uses exactly want objects from Meshwright.
+func waitForCopies(t *testing.T, c *Cluster, i *istiod.Istiod, want int) {
 	t.Helper()
-	wait.Until(t, "istiod to use the imported objects", func() error {
+	wait.Until(t, "istiod to use Meshwright's copies", func() error {
 		objects := i.Configz(t)
 		n := len(slices.DeleteFunc(objects, func(o istiod.Object) bool { return len(o.ResourceVersion) != 24 }))
 		if n != want {

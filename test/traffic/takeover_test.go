@@ -3,9 +3,6 @@ package traffic
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -16,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestImport imports a cluster's objects and deletes the originals. Two of the ServiceEntries share a port, and have only
-// the addresses that istiod allocated.
-func TestImport(t *testing.T) {
+// TestTakeOver moves a cluster's objects into IstioResources, and deletes the originals. Two ServiceEntries stay, which share a port, and
+// have only the addresses that istiod allocated.
+func TestTakeOver(t *testing.T) {
 	t.Parallel()
 	m := mesh.New(t)
 	a := m.Cluster(t, "a")
@@ -32,11 +29,13 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata: {name: ledger, namespace: "${NS}"}
 spec: {hosts: [ledger.example.com], resolution: DNS, ports: [{number: 5432, name: tcp, protocol: TCP}]}
----
+`)
+	policy := mesh.Expand(t, `
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata: {name: read-only, namespace: "${NS}"}
 spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
+	a.Apply(t, policy)
 	a.Service(t, "web")
 	web := a.Pod(t, mesh.PodConfig{App: "web"})
 	checkCalls := func() {
@@ -49,27 +48,10 @@ spec: {rules: [{to: [{operation: {methods: [GET]}}]}]}`)
 	}
 	checkCalls()
 
-	// The import runs on the cluster's node, which has the kubeconfig.
-	hub, err := url.Parse(m.Hub.URL())
-	if err != nil {
-		t.Fatal(err)
-	}
-	forward := &httptest.Server{Listener: a.Listen(t, 9051), Config: &http.Server{Handler: httputil.NewSingleHostReverseProxy(hub)}}
-	forward.Start()
-	t.Cleanup(forward.Close)
 	before := readProxyConfig(t, web)
-	plan := a.Run(t, meshwright.Binary(t)+" cluster import edge/a --server http://127.0.0.1:9051 --kubeconfig kubeconfig")
-	if strings.Count(plan, "istiod allocates addresses only for ServiceEntries in the API server") != len(databases) {
-		t.Errorf("the plan does not leave both ServiceEntries:\n%s", plan)
-	}
-	m.Hub.Run(t, "", "wait", "group", "imported/edge~v1~a")
-	for _, command := range meshwright.DeleteOriginals(plan) {
-		a.Kubectl(t, command)
-	}
-	const want = "serviceentry.networking.istio.io/ledger\nserviceentry.networking.istio.io/billing"
-	if left := a.Kubectl(t, "get istio-io --all-namespaces --output name"); left != want {
-		t.Errorf("the API server has\n%s\nwant\n%s", left, want)
-	}
+	m.Apply(t, meshwright.IstioResources(t, "clusters: [a]", policy))
+	m.Hub.Run(t, "", "wait", "group", meshwright.OwnGroup)
+	a.Kubectl(t, mesh.Expand(t, "delete authorizationpolicy read-only --namespace ${NS}"))
 	checkCalls()
 	if diff := cmp.Diff(before, readProxyConfig(t, web)); diff != "" {
 		t.Errorf("the sidecar's configuration has changed (-before +after):\n%s", diff)

@@ -5,12 +5,11 @@ package ambient
 import (
 	"testing"
 
-	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestOwnPolicies checks that ztunnel keeps a cluster's mesh-wide policies through an import,
+// TestOwnPolicies checks that ztunnel keeps a cluster's mesh-wide policies when IstioResources take them over,
 // and receives a new policy, even though no app is placed on the cluster.
 func TestOwnPolicies(t *testing.T) {
 	t.Parallel()
@@ -18,9 +17,10 @@ func TestOwnPolicies(t *testing.T) {
 	a := m.AddCluster(t, mesh.ClusterConfig{Name: "a", HasOwnCA: true, Fields: "dataPlane: ambient, meshCA: cluster"})
 	db := a.Pod(t, mesh.PodConfig{App: "db", Ports: []int{1, 2, 3}, IsAmbient: true})
 	till, plain := ambientPod(t, a, "till"), a.Pod(t, mesh.PodConfig{App: "plain", NoSidecar: true})
-	a.Apply(t, `{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: default, namespace: istio-system}, spec: {mtls: {mode: STRICT}}}
+	const policies = `{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: default, namespace: istio-system}, spec: {mtls: {mode: STRICT}}}
 ---
-{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: ports, namespace: istio-system}, spec: {rules: [{to: [{operation: {ports: ["1", "2"]}}]}]}}`)
+{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: ports, namespace: istio-system}, spec: {rules: [{to: [{operation: {ports: ["1", "2"]}}]}]}}`
+	a.Apply(t, policies)
 	origin := "http://" + db.IP
 	unchanged := []probe{
 		{from: till.Host, method: "GET", url: origin + ":1", isAllowed: true},
@@ -30,14 +30,8 @@ func TestOwnPolicies(t *testing.T) {
 	awaitProbes(t, unchanged)
 	steady := startSteadyCalls(t, unchanged)
 
-	output := m.Hub.Run(t, "", "cluster", "import", "edge/a", "--kubeconfig", testfile.Temp(t, m.Kubeconfig()), "--kube-context", "a")
-	m.Hub.Run(t, "", "wait", "group", "imported/edge~v1~a")
-	for _, command := range meshwright.DeleteOriginals(output) {
-		a.Kubectl(t, command)
-	}
-	if left := a.Kubectl(t, "get destinationrules --all-namespaces -o name"); left != "" {
-		t.Errorf("ztunnel does not need %s, but the import says to keep it:\n%s", left, output)
-	}
+	m.Apply(t, meshwright.IstioResources(t, "clusters: [a]", policies))
+	m.Hub.Run(t, "", "wait", "group", meshwright.OwnGroup)
 	steady.awaitRounds(t)
 	till.Expect(t, 200, "GET", origin+":2")
 
