@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -33,7 +34,11 @@ type adoptionCase struct {
 
 	covered, partlyConverted []string // the names of the policies
 
-	afterApply, atEnd func(*adoption) // optional
+	selectsColor bool // the store's Service selects only the blue pods
+	usesRollout  bool // a rollout ends the audit
+	livesOn      bool // see [adoption.liveOn]
+
+	afterApply, atEnd, inNewShop func(*adoption) // optional
 }
 
 func ownObject(group, kind, name, spec string) string {
@@ -107,6 +112,22 @@ func adoptionCases(t *testing.T) map[string]adoptionCase {
 			covered: []string{"store"},
 			atEnd:   func(a *adoption) { a.expectComment("End the audit of the services admin and store in one write") },
 		},
+		"kept-allow": {
+			objects:         storePolicy("store", `rules: [{to: [{operation: {methods: [GET], paths: [/metrics]}}]}, {`+fromReader+"}]"),
+			allowed:         []string{"reader POST" + store, "thief GET" + store + "/metrics"},
+			refused:         []string{"thief GET" + store, "thief POST" + store + "/metrics", "outsider GET" + store},
+			partlyConverted: []string{"store"},
+			usesRollout:     true,
+			livesOn:         true,
+			atEnd:           (*adoption).revokeReader,
+		},
+		"blue-green": {
+			objects:      storePolicy("store", "rules: [{"+fromReader+"}]"),
+			allowed:      []string{"reader GET" + store},
+			refused:      []string{"thief GET" + store, "outsider GET" + store},
+			selectsColor: true,
+			livesOn:      true,
+		},
 
 		// The remaining cases follow Istio's tasks for security and ingress.
 		"default-deny": {
@@ -126,10 +147,12 @@ func adoptionCases(t *testing.T) map[string]adoptionCase {
 		"explicit-deny": {
 			objects: storePolicy("no-delete", `action: DENY, rules: [{to: [{operation: {methods: [DELETE], ports: ["8080"]}}]}]`) +
 				storePolicy("items", "rules: [{"+fromReader+`, to: [{operation: {paths: ["/items/*"]}}]}]`),
-			allowed: []string{"reader PUT" + store + "/items/1"},
-			refused: []string{"reader DELETE" + store + "/items/1", "reader GET" + store + "/admin"},
-			lost:    map[string]string{"reader GET" + store + "/items/a%2Fb": "encoded slash"},
-			covered: []string{"items"},
+			allowed:   []string{"reader PUT" + store + "/items/1"},
+			refused:   []string{"reader DELETE" + store + "/items/1", "reader GET" + store + "/admin"},
+			lost:      map[string]string{"reader GET" + store + "/items/a%2Fb": "encoded slash"},
+			covered:   []string{"items"},
+			livesOn:   true,
+			inNewShop: (*adoption).loseDenyPolicy,
 		},
 		"token": {
 			objects: ownObject("security.istio.io/", "RequestAuthentication", "login",
@@ -153,6 +176,8 @@ func adoptionCases(t *testing.T) map[string]adoptionCase {
 			allowed:         []string{"reader POST" + admin, "outsider GET" + admin + "/metrics"},
 			refused:         []string{"outsider POST" + admin, "outsider GET" + store, "thief GET" + store},
 			partlyConverted: []string{"store"},
+			livesOn:         true,
+			atEnd:           (*adoption).admitScraper,
 		},
 		"ingress-account": {
 			objects: ownIngress("host: store") + storePolicy("store", `rules: [{to: [{operation: {paths: [/public]}}],
@@ -172,7 +197,7 @@ func TestAdoption(t *testing.T) {
 	for _, block := range doctest.Blocks(t, "docs/tasks/init.md") {
 		page = append(page, block.Commands...)
 	}
-	collect, waitForSync, deletePolicy, importPolicy := page[0], page[1], page[2], page[3]
+	collect, waitForSync, deletePolicy := page[0], page[1], page[2]
 	running := make(chan struct{}, 3) // each case runs up to four proxies
 
 	for name, test := range adoptionCases(t) {
@@ -181,9 +206,12 @@ func TestAdoption(t *testing.T) {
 			running <- struct{}{}
 			t.Cleanup(func() { <-running })
 			a := startAdoption(t, m, name, test)
-			apply := func(step, documents string) {
+			apply := func(step, documents string, flags ...string) {
 				a.shell.Save(t, "documents.yaml", documents)
-				a.run("meshwright apply -f documents.yaml")
+				output := a.run("meshwright apply -f documents.yaml " + strings.Join(flags, " "))
+				if rollout := regexp.MustCompile(`rollout (\d+)`).FindStringSubmatch(output); len(flags) > 0 {
+					a.run("meshwright rollout status --wait --timeout 5m " + rollout[1])
+				}
 				if test.afterApply != nil {
 					test.afterApply(a)
 				}
@@ -203,21 +231,21 @@ func TestAdoption(t *testing.T) {
 				a.expectComment(announcement)
 			}
 			a.isEnforced = true
-			apply("enforcing", endAudit(a.documents))
+			if test.usesRollout {
+				a.shell.Save(t, "waves.yaml", "{waves: [{percent: 100}], soak: 30s}")
+				apply("the rollout", endAudit(a.documents), "--rollout", "waves.yaml")
+				a.expectHealth(response.StateDegraded, "ForeignPolicy")
+			} else {
+				apply("enforcing", endAudit(a.documents))
+			}
 
-			for _, policy := range a.findPolicies(`is covered`, test.covered) {
-				a.follow(deletePolicy, policy[1])
-			}
-			for _, policy := range a.findPolicies(`is partly converted[^(]*\((\d)\)`, test.partlyConverted) {
-				number, _ := strconv.Atoi(policy[2])
-				a.run(fmt.Sprintf(`kubectl -n ROW patch authorizationpolicy %s --type json -p '[{"op": "remove", "path": "/spec/rules/%d"}]'`, policy[1], number-1))
-				a.follow(importPolicy, policy[1])
-				a.run("meshwright wait project imported --for=in-sync")
-				a.follow(deletePolicy, policy[1])
-			}
+			a.removeConvertedRules(deletePolicy)
 			a.compare("deleting the policies")
 			if test.atEnd != nil {
 				test.atEnd(a)
+			}
+			if test.livesOn {
+				a.liveOn()
 			}
 		})
 	}
@@ -233,35 +261,79 @@ type adoption struct {
 	shell     *doctest.Session
 	pods      map[string]*mesh.Pod
 
-	documents  string // the last output of init
-	isEnforced bool
+	documents    string // the last output of init
+	isEnforced   bool
+	stopAttacker func()
 }
 
-// startAdoption deploys a case, and checks its table of calls. From then on, it keeps making the refused calls.
+// startAdoption deploys a case in its first cluster.
 func startAdoption(t *testing.T, m *mesh.Mesh, namespace string, test adoptionCase) *adoption {
-	a := &adoption{adoptionCase: test, t: t, mesh: m, namespace: namespace, pods: map[string]*mesh.Pod{}}
-	a.site = a.startCluster(cmp.Or(test.cluster, "shop-1"))
-	a.shell = m.Hub.NewSession(t, doctest.Config{Env: []string{"KUBECONFIG=" + testfile.Temp(t, m.Kubeconfig()+"current-context: "+a.site.Name)}})
-	a.site.Apply(t, a.expand("{apiVersion: v1, kind: Namespace, metadata: {name: ROW, labels: {istio-injection: enabled}}}"+
-		ownObject("", "Service", "store", "selector: {app: store}, ports: [{name: http, port: 8080}]")+test.objects))
+	a := &adoption{adoptionCase: test, t: t, mesh: m, namespace: namespace}
+	a.enter(cmp.Or(test.cluster, "shop-1"))
+	a.installChart()
+	a.startPods()
+	return a
+}
+
+// enter starts a cluster, and opens a shell for it.
+func (a *adoption) enter(cluster string) {
+	a.site = a.startCluster(cluster)
+	kubeconfig := testfile.Temp(a.t, a.mesh.Kubeconfig()+"current-context: "+a.site.Name)
+	a.shell = a.mesh.Hub.NewSession(a.t, doctest.Config{Env: []string{"KUBECONFIG=" + kubeconfig}})
+}
+
+func (a *adoption) installChart() {
+	selector := "app: store"
+	if a.selectsColor {
+		selector += ", color: blue"
+	}
+	a.site.Apply(a.t, a.expand("{apiVersion: v1, kind: Namespace, metadata: {name: ROW, labels: {istio-injection: enabled}}}"+
+		ownObject("", "Service", "store", "selector: {"+selector+"}, ports: [{name: http, port: 8080}]")+a.objects))
+}
+
+// removeConvertedRules does what the documents' comments say. deletePolicy is the page's command, or nil.
+func (a *adoption) removeConvertedRules(deletePolicy *doctest.Command) {
+	for _, policy := range a.findPolicies(`is covered`, a.covered) {
+		if deletePolicy != nil {
+			a.follow(deletePolicy, policy[1])
+		} else {
+			a.run("kubectl -n ROW delete authorizationpolicy " + policy[1])
+		}
+	}
+	for _, policy := range a.findPolicies(`is partly converted[^(]*\((\d)\)`, a.partlyConverted) {
+		number, _ := strconv.Atoi(policy[2])
+		a.run(fmt.Sprintf(`kubectl -n ROW patch authorizationpolicy %s --type json -p '[{"op": "remove", "path": "/spec/rules/%d"}]'`, policy[1], number-1))
+	}
+}
+
+func (a *adoption) startApp(app, version, color string) *mesh.Pod {
+	labels := map[string]string{"version": version, "color": color, "row": a.namespace}
+	return a.site.Pod(a.t, mesh.PodConfig{App: app, Namespace: a.namespace, Labels: labels})
+}
+
+// startPods starts the apps, and checks the table of calls. From then on, it keeps making the refused calls.
+func (a *adoption) startPods() {
+	t, m, namespace := a.t, a.mesh, a.namespace
+	a.pods = map[string]*mesh.Pod{}
 	for _, app := range []string{"store", "reader", "thief"} {
-		a.pods[app] = a.site.Pod(t, mesh.PodConfig{App: app, Namespace: namespace, Labels: map[string]string{"version": "v1", "row": namespace}})
+		a.pods[app] = a.startApp(app, "v1", "blue")
 	}
 	a.pods["outsider"] = a.site.Pod(t, mesh.PodConfig{App: "outsider", NoSidecar: true})
-	if strings.Contains(test.objects, "HTTPRoute") {
+	if strings.Contains(a.objects, "HTTPRoute") {
 		a.site.StartDeployedGateway(t, namespace)
-	} else {
+	} else if strings.Contains(a.objects, "ingressgateway") {
 		a.site.Gateway(t, "ingress")
 		m.AddName(t, namespace+".example", a.site.IngressIP)
 		m.AddName(t, "staff."+namespace+".example", a.site.IngressIP)
 	}
 	expectCases(t, a.table())
 
+	refused := a.parseCalls(anyRejection, a.refused...)
 	ctx, stop := context.WithCancel(t.Context())
 	var attacker sync.WaitGroup
 	attacker.Go(func() {
 		for ticks := time.Tick(200 * time.Millisecond); ctx.Err() == nil; <-ticks {
-			for _, c := range a.parseCalls(anyRejection, test.refused...) {
+			for _, c := range refused {
 				if makeCall(t, c.from, c.call).Status == http.StatusOK {
 					t.Errorf("%s: the refused call %.80q was allowed", c.from.Name, c.call)
 					stop()
@@ -269,8 +341,8 @@ func startAdoption(t *testing.T, m *mesh.Mesh, namespace string, test adoptionCa
 			}
 		}
 	})
-	t.Cleanup(func() { stop(); attacker.Wait() })
-	return a
+	a.stopAttacker = func() { stop(); attacker.Wait() }
+	t.Cleanup(a.stopAttacker)
 }
 
 func (a *adoption) startCluster(name string) *mesh.Cluster {
