@@ -112,11 +112,12 @@ func (p *policy) maySelect(w *workload) bool {
 	return true
 }
 
-// restrictApps records, for each app with a service, the ALLOW policies that may select its pods.
+// restrictApps records, for each app with a service, the ALLOW policies that may select its pods, including those of its next version.
 func (g *group) restrictApps(m *manifests, policies []*policy) {
 	for _, p := range policies {
 		for _, a := range g.apps {
-			if p.action == v1.Allow && len(a.services) > 0 && slices.ContainsFunc(m.allPodsWith(a.labels), p.maySelect) {
+			maySelect := implies(p.selector, a.labels) || slices.ContainsFunc(m.allPodsWith(a.labels), p.maySelect)
+			if p.action == v1.Allow && len(a.services) > 0 && maySelect {
 				a.policies = append(a.policies, p)
 			}
 		}
@@ -215,7 +216,9 @@ func (p *policy) reasonToKeep(m *manifests, apps []*app) string {
 }
 
 // implies reports whether all pods that match one selector also match another.
-func implies(selector, other labels.Set) bool { return other.AsSelectorPreValidated().Matches(selector) }
+func implies(selector, other labels.Set) bool {
+	return other.AsSelectorPreValidated().Matches(selector)
+}
 
 // compareWithDocuments records what p grants to the apps that already have documents. Those grants only lead to warnings.
 func (g *group) compareWithDocuments(m *manifests, p *policy, apps []*app) {

@@ -161,7 +161,7 @@ func drawPolicy(rt *rapid.T) string {
 		from, to := "from: "+list(1, source), "to: "+list(1, operation)
 		return "{" + one(from+", "+to, from+", "+to, from, one(to, from+`, when: [{key: "request.headers[a]", values: [b]}]`)) + "}"
 	}
-	selector := one("app: store", "app: store", "app: store", "app: store, color: blue", "", "version: v1", "security.istio.io/tlsMode: istio")
+	selector := one("app: store", "app: store", "app: store", "app: store, color: blue", "app: store, version: next", "", "version: v1", "security.istio.io/tlsMode: istio")
 	return "{selector: {matchLabels: {" + selector + "}}, rules: " + list(0, rule) + "}"
 }
 
@@ -203,11 +203,12 @@ func TestConversionKeepsVerdicts(t *testing.T) {
 				kept = append(kept, rest)
 			}
 
-			// The list must accept exactly what stays of the policy, unless the policy's label is only added to running pods.
+			// The list must accept exactly what stays of the policy, unless no pod in the manifests has its labels.
 			text, _ := protojson.Marshal(rest)
 			digest, _ := resource.PolicyRules(text)
 			isListed := regexp.MustCompile(fmt.Sprintf(`name: p%d, action: ALLOW, (namespace: istio-system}|digest: "?%s)`, i, digest)).MatchString(documents)
-			mustBeListed := !says("covered") && len(rest.Rules) > 0 && p.Selector.GetMatchLabels()["security.istio.io/tlsMode"] == ""
+			selectsToday := p.Selector.GetMatchLabels()["security.istio.io/tlsMode"] == "" && p.Selector.GetMatchLabels()["version"] != "next"
+			mustBeListed := !says("covered") && len(rest.Rules) > 0 && selectsToday
 			if isListed != mustBeListed {
 				rt.Fatalf("p%d is listed with the digest %s: %t\n%s---\n%s", i, digest, isListed, manifests, documents)
 			}
@@ -349,6 +350,7 @@ func TestOtherRootNamespace(t *testing.T) {
 	config := func(root string) string {
 		return "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: istio, namespace: istio-system}, data: {mesh: 'rootNamespace: " + root + "'}}\n"
 	}
+	documents := string(generate(t, storeManifests, Options{Namespace: "shop"}).Documents)
 	const refusal = ` suggests that Istio's root namespace is "mesh", and not "istio-system": specify it with --root-namespace`
 	for _, c := range []struct{ input, flag, want string }{
 		{istiod("istio-system"), "", "<nil>"},
@@ -357,6 +359,8 @@ func TestOtherRootNamespace(t *testing.T) {
 		{istiod("mesh"), "istio-system", "<nil>"},
 		{istiod("mesh") + config("istio-system"), "", "<nil>"},
 		{istiod("istio-system") + config("mesh"), "", `ConfigMap "istio"` + refusal},
+		{"---\n{apiVersion: install.istio.io/v1alpha1, kind: IstioOperator, metadata: {name: a}, spec: {meshConfig: {rootNamespace: mesh}}}", "", `IstioOperator "a"` + refusal},
+		{"---\n" + documents + "---\n{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: a}, spec: {istio: {rootNamespace: mesh}}}", "", `Cluster "a"` + refusal},
 	} {
 		if _, err := Generate(parseManifests(t, storeManifests+c.input), Options{Namespace: "shop", RootNamespace: c.flag}); fmt.Sprint(err) != c.want {
 			t.Errorf("with --root-namespace %q and\n%sgot %v, want %s", c.flag, c.input, err, c.want)

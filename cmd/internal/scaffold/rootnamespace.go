@@ -17,7 +17,7 @@ func assumeRootNamespace(m *manifests) (string, error) {
 	var witnesses []*unstructured.Unstructured
 	namespaces := map[*unstructured.Unstructured]string{}
 	for _, shows := range []func(*unstructured.Unstructured) string{configuredRootNamespace, istiodNamespace} {
-		for _, o := range m.objects {
+		for _, o := range slices.Concat(m.objects, m.documents) {
 			if namespaces[o] = shows(o); namespaces[o] != "" {
 				witnesses = append(witnesses, o)
 			}
@@ -35,9 +35,16 @@ func assumeRootNamespace(m *manifests) (string, error) {
 	return defaultRootNamespace, nil
 }
 
-// configuredRootNamespace returns the root namespace in istiod's ConfigMap, or "" for another object.
+// configuredRootNamespace returns the root namespace in istiod's ConfigMap, an IstioOperator or a cluster record, or "" for another object.
 // See https://istio.io/latest/docs/reference/config/istio.mesh.v1alpha1/#MeshConfig-root_namespace.
 func configuredRootNamespace(o *unstructured.Unstructured) string {
+	switch o.GetKind() {
+	case "IstioOperator":
+		return text(o.Object, "spec", "meshConfig", "rootNamespace")
+	case "Cluster":
+		return text(o.Object, "spec", "istio", "rootNamespace")
+	}
+
 	var mesh struct{ RootNamespace string }
 	isIstios := o.GetKind() == "ConfigMap" && strings.HasPrefix(o.GetName(), "istio")
 	if !isIstios || yaml.Unmarshal([]byte(text(o.Object, "data", "mesh")), &mesh) != nil {
