@@ -123,6 +123,17 @@ type RulesFacts struct {
 	Spec   []byte `json:"spec"` // a policy's spec as JSON, with only its rules and without the values of headers; it is not sanitized
 }
 
+func areRulesWithinLimits(all []RulesFacts) bool {
+	total := 0
+	for _, r := range all {
+		total += len(r.Spec)
+		if len(r.Spec) > MaxRulesBytes {
+			return false
+		}
+	}
+	return total <= MaxAllRulesBytes && len(all) <= MaxFactWorkloads
+}
+
 // RulesOf returns the [RulesFacts.Spec] of a policy, or nil if it was not reported.
 func (k *KubernetesFacts) RulesOf(p PolicyFacts) []byte {
 	if i := slices.IndexFunc(k.Rules, func(r RulesFacts) bool { return r.Digest == p.Digest }); i >= 0 && p.Digest != "" {
@@ -347,11 +358,14 @@ func DecodeClusterFacts(data []byte) (*ClusterFacts, error) {
 		lengths = append(lengths, len(m.TrustDomainAliases), len(m.OtherTrustDomains), len(m.OtherRoots))
 	}
 	if k := f.Kubernetes; k != nil {
-		if max(len(k.Workloads), len(k.Namespaces), len(k.OtherServices), len(k.Unplaced), len(k.Gateways), len(k.Rules)) > MaxFactWorkloads {
-			return nil, fmt.Errorf("the facts contain more than %d workloads, namespaces, Services or policies", MaxFactWorkloads)
+		if max(len(k.Workloads), len(k.Namespaces), len(k.OtherServices), len(k.Unplaced), len(k.Gateways)) > MaxFactWorkloads {
+			return nil, fmt.Errorf("the facts contain more than %d workloads, namespaces or Services", MaxFactWorkloads)
 		}
 		if !IsRoutingWithinLimits(k.Routing) {
 			return nil, fmt.Errorf("the facts about routing have more than %d objects or %d values", MaxFactWorkloads, maxRoutingValues)
+		}
+		if !areRulesWithinLimits(k.Rules) { // health doesn't need them
+			k.Rules = nil
 		}
 		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities), len(k.IPFamilies))
 		for _, w := range k.Workloads {

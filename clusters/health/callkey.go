@@ -10,13 +10,17 @@ import (
 )
 
 // Keys returns a string for each of clusters. If two clusters have the same configuration and equal keys, their
-// facts have the same effect on the calls that they make, so only one of them needs to be examined.
-func (x *CallExaminer) Keys(clusters ...intent.Path) map[intent.Path]string {
+// facts have the same effect on the calls that they make, so only one of them needs to be examined. callee is the
+// service or external service of the calls, or nil for any.
+func (x *CallExaminer) Keys(callee *intent.Object, clusters ...intent.Path) map[intent.Path]string {
+	isCalled := func(w intent.Workload) bool {
+		return callee == nil || (callee.Kind() == intent.KindService && w.Service == callee.ServiceSpec().ServiceName)
+	}
 	x.Load(clusters...)
 	keys := make(map[intent.Path]string, len(clusters))
 	failing := x.failingTrustDomains()
 	for _, cluster := range clusters {
-		keys[cluster] = x.Report(cluster).callKey()
+		keys[cluster] = x.Report(cluster).callKey(isCalled)
 		if record := x.State.Get(cluster); record != nil && failing[record.ClusterSpec().TrustDomain] {
 			keys[cluster] += record.ClusterSpec().TrustDomain
 		}
@@ -43,7 +47,7 @@ func (x *CallExaminer) failingTrustDomains() map[string]bool {
 
 // callKey is more detailed than [Report.Key], because stale findings, wrong service accounts, probes, and the pods'
 // data planes can affect a call without affecting the cluster's health.
-func (r *Report) callKey() string {
+func (r *Report) callKey(isCalled func(intent.Workload) bool) string {
 	var key strings.Builder
 	fmt.Fprintln(&key, r.isCurrent, r.SeesProxies(), r.facts == nil, r.disconnectedAt.IsZero())
 	var failing []string
@@ -72,7 +76,7 @@ func (r *Report) callKey() string {
 		}
 	}
 	for _, w := range r.facts.Kubernetes.Workloads {
-		if len(w.ForeignPolicies) > 0 { // they decide about the calls within the cluster
+		if len(w.ForeignPolicies) > 0 && isCalled(w.Workload) { // they decide about the calls within the cluster
 			fmt.Fprintln(&key, w.Workload, r.policyKey(&w))
 		}
 		for _, p := range w.Pods {

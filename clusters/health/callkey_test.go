@@ -34,7 +34,7 @@ func TestCallKeys(t *testing.T) {
 			examiner := health.CallExaminer{State: m.State(), Load: func(...intent.Path) {}, Report: func(cluster intent.Path) *health.Report {
 				return health.NewEvaluator(m.State(), fleettest.Epoch, nil).Report(cluster, isConnected)
 			}}
-			if keys := examiner.Keys(one, other); (keys[one] == keys[other]) != c.isEqual {
+			if keys := examiner.Keys(nil, one, other); (keys[one] == keys[other]) != c.isEqual {
 				t.Errorf("%s, connected %t: the keys are %q", name, isConnected, keys)
 			}
 		}
@@ -56,7 +56,7 @@ func TestCallKeysOfDeniedCaller(t *testing.T) {
 		}}
 		acknowledge(t, m, report(server, facts, fleettest.Epoch)...)
 		examiner := health.CallExaminer{State: m.State(), Load: func(...intent.Path) {}, Report: func(cluster intent.Path) *health.Report { return reportOf(m.State(), cluster) }}
-		if keys := examiner.Keys(one, other); (keys[one] != keys[other]) != isPersistent {
+		if keys := examiner.Keys(nil, one, other); (keys[one] != keys[other]) != isPersistent {
 			t.Errorf("if IsPersistent is %t, the keys are %q", isPersistent, keys)
 		}
 	}

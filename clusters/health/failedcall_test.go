@@ -288,7 +288,7 @@ func TestAgeOfFailedCalls(t *testing.T) {
 		}
 		if c.isPersistent {
 			examiner := &health.CallExaminer{State: m.State(), Load: func(...intent.Path) {}, Report: func(intent.Path) *health.Report { return r }}
-			groups[fmt.Sprint(r.Key(), r.Condition(""), examiner.Keys(cluster))] = true
+			groups[fmt.Sprint(r.Key(), r.Condition(""), examiner.Keys(nil, cluster))] = true
 		}
 	}
 	if len(groups) != 1 {

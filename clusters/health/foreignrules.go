@@ -15,8 +15,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
-// maxPermissions limits the work for one policy, in which each source of a rule is combined with each of its operations.
-const maxPermissions = 256
+// These limit the work for the policies of one service, which is quadratic. Each source of a rule is combined with each of its
+// operations, and each method of an operation with each of its paths.
+const maxPairs, maxRequests = 256, 4096
 
 // unreported is the result for pods of which no foreign policy is known.
 var unreported = &traffic.ForeignPolicies{}
@@ -78,7 +79,8 @@ func (r *Report) canEvaluateRules(f *intent.WorkloadFacts) bool {
 	isAmbient := slices.ContainsFunc(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient })
 	hasAliases := slices.ContainsFunc(r.facts.Meshes, func(m intent.MeshFacts) bool { return len(m.TrustDomainAliases) > 0 })
 	awaitsChart := len(f.Pods) == 0
-	return r.SeesProxies() && len(f.ForeignPolicies) < intent.MaxFactValues && !isAmbient && !hasAliases && !awaitsChart
+	isComplete := r.SeesProxies() && len(f.ForeignPolicies) < intent.MaxFactValues
+	return isComplete && !isAmbient && !hasAliases && !awaitsChart && !f.HasWorkloadEntry
 }
 
 // hasOtherPodPorts reports whether calls reach other pod ports than the service's intent assumes.
@@ -96,6 +98,7 @@ func (x *CallExaminer) parsePolicies(r *Report, f *intent.WorkloadFacts, spec *v
 	}
 
 	out := &traffic.ForeignPolicies{IsKnown: true}
+	var rules []*security.Rule
 	for _, p := range f.ForeignPolicies {
 		if p.Kind != authorizationPolicy {
 			continue
@@ -112,8 +115,24 @@ func (x *CallExaminer) parsePolicies(r *Report, f *intent.WorkloadFacts, spec *v
 			Type: resource.Types[resource.AuthorizationPolicy], Namespace: p.Namespace, Name: p.Name,
 			Spec: &security.AuthorizationPolicy{Action: security.AuthorizationPolicy_Action(action), Rules: policy.GetRules()},
 		})
+		rules = append(rules, policy.GetRules()...)
+	}
+	if areTooComplex(rules) {
+		return &traffic.ForeignPolicies{}
 	}
 	return out
+}
+
+func areTooComplex(rules []*security.Rule) bool {
+	pairs, requests := 0, 0
+	for _, rule := range rules {
+		sources := max(1, len(rule.GetFrom()))
+		pairs += sources * max(1, len(rule.GetTo()))
+		for _, to := range rule.GetTo() {
+			requests += sources * max(1, len(to.GetOperation().GetMethods())) * max(1, len(to.GetOperation().GetPaths()))
+		}
+	}
+	return pairs > maxPairs || requests > maxRequests
 }
 
 // parseRules returns the policy with the reported rules, or nil if they are missing, or unsafe to evaluate or to print.
@@ -124,17 +143,10 @@ func (x *CallExaminer) parseRules(text []byte) *security.AuthorizationPolicy {
 
 	var policy *security.AuthorizationPolicy
 	isPlain := !bytes.ContainsFunc(text, func(c rune) bool { return c < ' ' || c > '~' || c == '\\' })
-	if isPlain && len(text) > 0 && len(text) <= intent.MaxRulesBytes {
+	if isPlain && len(text) > 0 {
 		if spec, err := resource.Types[resource.AuthorizationPolicy].ParseSpec(text); err == nil {
 			policy = spec.(*security.AuthorizationPolicy)
 		}
-	}
-	permissions := 0
-	for _, rule := range policy.GetRules() {
-		permissions += max(1, len(rule.GetFrom())) * max(1, len(rule.GetTo()))
-	}
-	if permissions > maxPermissions {
-		policy = nil
 	}
 
 	if x.parsedRules == nil {

@@ -59,6 +59,11 @@ func (k keptFleet) state(t testing.TB) *state.State {
 				k.facts(n, f, w)
 			}
 		}
+		data, _ := intent.CBOREncoding.Marshal(f)
+		f, err := intent.DecodeClusterFacts(data)
+		if err != nil {
+			t.Fatal(err)
+		}
 		if f.Kubernetes != nil {
 			statuses = append(statuses, report(fleettest.ClusterPath(n), f, fleettest.Epoch)...)
 		}
@@ -96,6 +101,19 @@ func TestForeignRules(t *testing.T) {
 		rule := &v1.ClientRuleSpec{Action: v1.Allow, Paths: []string{"/items"}, Methods: []string{"GET"}}
 		i.more = append(i.more, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/rules/items", rule))
 	}
+	withSecond := func(action, spec string) change {
+		digest, rules := resource.PolicyRules([]byte(spec))
+		return func(_ int, f *intent.ClusterFacts, w *intent.WorkloadFacts) {
+			second := w.ForeignPolicies[0]
+			second.Name, second.Action, second.Digest = "second", action, digest
+			w.ForeignPolicies = append(w.ForeignPolicies, second)
+			f.Kubernetes.Rules = append(f.Kubernetes.Rules, intent.RulesFacts{Digest: digest, Spec: rules})
+		}
+	}
+	onKey := func(value string) string {
+		return `{"rules":[{"when":[{"key":"request.headers[key]","values":["` + value + `"]}]}]}`
+	}
+	manyRules := `{"rules":[` + strings.Repeat("{},", 199) + "{}]}"
 	many := strings.Repeat("{},", 99) + "{}"
 	const unknown = "unknown unknown"
 
@@ -147,11 +165,17 @@ func TestForeignRules(t *testing.T) {
 			f.Meshes[0].TrustDomainAliases = []string{"old.example"}
 		}}},
 
-		"not JSON":       {keptFleet: keptFleet{facts: withRules("{")}, want: unknown},
-		"a null rule":    {keptFleet: keptFleet{facts: withRules(`{"rules":[null]}`)}, want: unknown},
-		"a newer field":  {keptFleet: keptFleet{facts: withRules(`{"rules":[{"unless":[]}]}`)}, want: unknown},
-		"too long":       {keptFleet: keptFleet{facts: withRules(onAdminPath + strings.Repeat(" ", intent.MaxRulesBytes))}, want: unknown},
-		"too many pairs": {keptFleet: keptFleet{facts: withRules(`{"rules":[{"from":[` + many + `],"to":[` + many + `]}]}`)}, want: unknown},
+		"not JSON":        {keptFleet: keptFleet{facts: withRules("{")}, want: unknown},
+		"a null rule":     {keptFleet: keptFleet{facts: withRules(`{"rules":[null]}`)}, want: unknown},
+		"a newer field":   {keptFleet: keptFleet{facts: withRules(`{"rules":[{"unless":[]}]}`)}, want: unknown},
+		"too long":        {keptFleet: keptFleet{facts: withRules(onAdminPath + strings.Repeat(" ", intent.MaxRulesBytes))}, want: unknown},
+		"too many pairs":  {keptFleet: keptFleet{facts: withRules(`{"rules":[{"from":[` + many + `],"to":[` + many + `]}]}`)}, want: unknown},
+		"too many in all": {keptFleet: keptFleet{spec: manyRules, facts: withSecond("DENY", manyRules)}, want: unknown},
+		"a WorkloadEntry": {keptFleet: keptFleet{facts: withWorkload(func(w *intent.WorkloadFacts) { w.HasWorkloadEntry = true })}, want: unknown},
+		"two API keys": {want: unknown, keptFleet: keptFleet{
+			spec: onKey("revoked"), facts: withSecond("ALLOW", onKey("good")),
+			intents: func(i *intents) { i.service.Authorization = v1.AuthorizeAudit },
+		}},
 		"an escape code": {keptFleet: keptFleet{facts: withRules(`{"rules":[{"when":[{"key":"k","values":["\u001b[2J"]}]}]}`)}, want: unknown, hides: "[2J"},
 		"an API key":     {keptFleet: keptFleet{spec: `{"rules":[{"when":[{"key":"request.headers[key]","notValues":["sesame"]}]}]}`}, want: unknown, hides: "sesame"},
 	} {
@@ -182,7 +206,8 @@ func TestForeignRules(t *testing.T) {
 	}
 }
 
-// TestCallKeysOfForeignRules checks that a shop is examined by itself if its rules differ, even under the same digest.
+// TestCallKeysOfForeignRules checks that a shop is examined by itself if its rules differ, even under the same digest, but
+// not for the calls to another service.
 func TestCallKeysOfForeignRules(t *testing.T) {
 	st := keptFleet{clusters: 5, action: v1.Deny, spec: onAdminPath, facts: func(cluster int, f *intent.ClusterFacts, _ *intent.WorkloadFacts) {
 		if cluster == 4 {
@@ -191,8 +216,12 @@ func TestCallKeysOfForeignRules(t *testing.T) {
 	}}.state(t)
 	examiner := health.CallExaminer{State: st, Load: func(...intent.Path) {}, Report: func(p intent.Path) *health.Report { return reportOf(st, p) }}
 	honest, same, liar := fleettest.ClusterPath(2), fleettest.ClusterPath(3), fleettest.ClusterPath(4)
-	if keys := examiner.Keys(honest, same, liar); keys[honest] != keys[same] || keys[honest] == keys[liar] {
-		t.Errorf("the keys are %q", keys)
+	service := st.Get(fleettest.ServicePath(0, 0))
+	other := &intent.Object{Path: fleettest.ServicePath(0, 1), Spec: fleettest.ServiceSpec(1)}
+	for _, subject := range []*intent.Object{nil, service, other} {
+		if keys := examiner.Keys(subject, honest, same, liar); keys[honest] != keys[same] || (keys[honest] == keys[liar]) != (subject == other) {
+			t.Errorf("for %v, the keys are %q", subject, keys)
+		}
 	}
 }
 

@@ -22,6 +22,12 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 		return
 	}
 
+	if len(f.ForeignPolicies) == intent.MaxFactValues {
+		e.add(response.LevelUnknown, checkForeignPolicy, w, "Merge some of the policies.",
+			"An agent reports at most %d policies for the pods with the label %s, so others may apply.",
+			intent.MaxFactValues, describePods(w.Workload))
+	}
+
 	var allows []intent.PolicyFacts
 	ports := e.policyPorts(w, f)
 	declared := slices.Concat(ports...)

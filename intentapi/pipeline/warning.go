@@ -221,8 +221,15 @@ func warnOfKeptPolicies(_ context.Context, w *write) (out []warning.Warning, _ e
 
 	clients := map[intent.Path][]string{} // by service
 	for _, p := range rules.RevokedAccess(w.diff.Old, w.diff.New, changes) {
-		if p.Kind() == intent.KindClient && keptAllows(p.Service()) != nil {
-			clients[p.Service()] = append(clients[p.Service()], p.Name())
+		revoked := []intent.Path{p}
+		if p.Kind() == intent.KindGroup {
+			revoked = clientsLosingPods(w.diff.Old, w.diff.New, p)
+		}
+		for _, client := range revoked {
+			service := client.Service()
+			if client.Kind() == intent.KindClient && keptAllows(service) != nil && !slices.Contains(clients[service], client.Name()) {
+				clients[service] = append(clients[service], client.Name())
+			}
 		}
 	}
 	for _, service := range slices.Sorted(maps.Keys(clients)) {
@@ -231,4 +238,22 @@ func warnOfKeptPolicies(_ context.Context, w *write) (out []warning.Warning, _ e
 			strings.Join(clients[service], ", "), strings.Join(keptAllows(service), ", "), document.FullName(service))))
 	}
 	return out, nil
+}
+
+// clientsLosingPods returns the clients in a group's services whose apps leave a cluster, or change their service account.
+func clientsLosingPods(old, next *state.State, group intent.Path) (clients []intent.Path) {
+	before, after := old.Get(group), next.Get(group)
+	if before == nil || after == nil {
+		return nil
+	}
+	for client := range next.List(intent.KindClient, group) {
+		app := client.ClientSpec().App
+		placed := old.ClustersOfApp(group, app)
+		keepsClusters := len(state.CommonClusters(placed, next.ClustersOfApp(group, app))) == len(placed)
+		keepsAccount := before.GroupSpec().ServiceAccounts[app] == after.GroupSpec().ServiceAccounts[app]
+		if intent.ClientGroup(client) == group && (!keepsClusters || !keepsAccount) {
+			clients = append(clients, client.Path)
+		}
+	}
+	return clients
 }

@@ -66,3 +66,19 @@ func TestKeptPolicyWarning(t *testing.T) {
 		}
 	}
 }
+
+// TestKeptPolicyWarningForAccount revokes the pods of a client by giving its app another service account.
+func TestKeptPolicyWarningForAccount(t *testing.T) {
+	h := newHub(t)
+	spec := fleettest.ServiceSpec(0)
+	spec.KeptPolicies = []v1.KeptPolicy{{Name: "viewer", Action: v1.Allow}}
+	h.mustSubmit(Options{}, fleettest.PutOp(t, service, spec))
+	for app, want := range map[string]bool{fleettest.ClientSpec().App: true, spec.App: false} {
+		group := *h.Store.State().Get(service.Group()).GroupSpec()
+		group.ServiceAccounts = map[string]string{app: "other"}
+		warnings := h.mustSubmit(Options{DryRun: true}, fleettest.PutOp(t, service.Group(), &group)).Warnings
+		if slices.ContainsFunc(warnings, func(w warning.Warning) bool { return w.Name == warning.KeptPolicyMayAllow }) != want {
+			t.Errorf("another account for %s causes the warnings %v", app, warnings)
+		}
+	}
+}

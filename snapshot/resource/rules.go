@@ -4,7 +4,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"maps"
+	"slices"
 	"strings"
 )
 
@@ -29,23 +31,26 @@ func PolicyRules(spec []byte) (digest string, rules []byte) {
 	text, _ := json.Marshal(parts) //nolint:errchkjson // It was JSON.
 	sum := sha256.Sum256(text)
 
-	eachObject(parts.Rules, hideHeaderValues)
+	digest = hex.EncodeToString(sum[:8])
+
+	// The placeholders must differ, or a DENY rule would seem to match the same requests as any ALLOW rule for its header.
+	hidden := 0
+	for _, rule := range parts.Rules {
+		fields, _ := rule.(map[string]any)
+		eachObject(fields["when"], func(condition map[string]any) {
+			key, _ := condition["key"].(string)
+			isSecret := strings.HasPrefix(key, "request.headers") && key != "request.headers[:method]"
+			for _, name := range slices.Sorted(maps.Keys(condition)) {
+				if isSecret && name != "key" {
+					hidden++
+					condition[name] = []string{fmt.Sprintf("(hidden %.8s-%d)", digest, hidden)}
+				}
+			}
+		})
+	}
 	parts.Provider = nil
 	rules, _ = json.Marshal(parts) //nolint:errchkjson // It was JSON.
-	return hex.EncodeToString(sum[:8]), rules
-}
-
-// hideHeaderValues replaces the values of a condition on a header other than the method.
-func hideHeaderValues(condition map[string]any) {
-	key, _ := condition["key"].(string)
-	if !strings.HasPrefix(key, "request.headers") || key == "request.headers[:method]" {
-		return
-	}
-	for name := range condition {
-		if name != "key" {
-			condition[name] = []string{"(hidden)"}
-		}
-	}
+	return digest, rules
 }
 
 // eachObject calls visit for each object in a decoded JSON value, the outer objects first.

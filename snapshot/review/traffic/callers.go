@@ -29,6 +29,7 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 	if service.service == nil {
 		return nil, intent.Errorf(intent.NotFound, "no service has the host %s", q.Host)
 	}
+	in.callee = service.service
 	ports := []int{service.port.Port}
 	if !service.isExternal() {
 		for _, port := range intent.MergeServiceSpecs(service.known.IntentsOfService(service.service)).AllPorts() {

@@ -73,6 +73,7 @@ func (in *callQuery) explainEverywhere(ctx context.Context, q Question) (*respon
 	}
 
 	classes, rest := in.divideCallers(clusters, in.acknowledgedStates(in.servingClusters(s)))
+	in.callee = s.service
 	classes, tooMany := in.divideByFacts(classes, maxCallerTraces)
 	var rows callerRows
 	in.isList = true

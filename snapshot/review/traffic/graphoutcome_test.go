@@ -22,7 +22,7 @@ func withFaults(st *state.State, faultOf func(intent.Path) string) QueryContext 
 		}
 		return nil
 	}
-	in.FactKeys = func(clusters ...intent.Path) map[intent.Path]string {
+	in.FactKeys = func(_ *intent.Object, clusters ...intent.Path) map[intent.Path]string {
 		keys := map[intent.Path]string{}
 		for _, cluster := range clusters {
 			keys[cluster] = faultOf(cluster)

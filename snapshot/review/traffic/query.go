@@ -27,8 +27,8 @@ type QueryContext struct {
 	// hops, and returns notes. It may be nil.
 	Examine func(Leg, *response.Destination) []string
 	// FactKeys returns a key for each of clusters. Examine has the same effect on calls from equivalent clusters
-	// that have equal keys. It may be nil.
-	FactKeys func(clusters ...intent.Path) map[intent.Path]string
+	// that have equal keys, if they go to callee, which is nil for any. It may be nil.
+	FactKeys func(callee *intent.Object, clusters ...intent.Path) map[intent.Path]string
 	// Policies returns the foreign policies of a service's pods for each of clusters. Clusters with the same policies share one
 	// value. It may be nil.
 	Policies func(service *intent.Object, clusters ...intent.Path) []*ForeignPolicies
@@ -84,8 +84,9 @@ const maxRevisions = 32
 // A callQuery caches the clusters' configurations for one response.
 type callQuery struct {
 	QueryContext
-	isList bool         // see [Leg.IsListed]
-	latest *state.State // includes the changes of all rollouts that are not rolling back
+	isList bool           // see [Leg.IsListed]
+	callee *intent.Object // the service or external service of all calls, or nil
+	latest *state.State   // includes the changes of all rollouts that are not rolling back
 
 	confirmations map[intent.Path]Confirmation
 	factKeys      map[intent.Path]string
@@ -223,7 +224,7 @@ func (in *callQuery) divideByAcknowledged(clusters []intent.Path) (classes [][]i
 func (in *callQuery) loadFactKeys(clusters []intent.Path) {
 	missing := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { _, ok := in.factKeys[cluster]; return ok })
 	if in.FactKeys != nil {
-		maps.Copy(in.factKeys, in.FactKeys(missing...))
+		maps.Copy(in.factKeys, in.FactKeys(in.callee, missing...))
 	}
 }
 
