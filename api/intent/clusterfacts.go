@@ -222,6 +222,8 @@ type WorkloadFacts struct {
 	// ForeignPolicies are the policies that apply to a service's or gateway's pods but were not created by
 	// Meshwright.
 	ForeignPolicies []PolicyFacts `json:"foreignPolicies,omitempty"`
+	// AwaitsPolicies is true if the workload has only just received its first pods, so ForeignPolicies may lack the policies of their chart.
+	AwaitsPolicies bool `json:"awaitsPolicies,omitempty"`
 	// HasManagedAllow is true if an ALLOW policy from Meshwright applies to the pods as well as a foreign ALLOW policy.
 	HasManagedAllow bool `json:"hasManagedAllow,omitempty"`
 }

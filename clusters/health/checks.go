@@ -146,7 +146,7 @@ var (
 		cause:    response.CauseForeignPolicy,
 		mayAllow: true,
 	}
-	checkKeptPolicy      = &check{name: "KeptPolicy", summary: "a policy in keptPolicies is missing or has changed"}
+	checkKeptPolicy      = &check{name: "KeptPolicy", summary: "a policy in keptPolicies was not found in a listed version"}
 	checkForeignWaypoint = &check{
 		name:     "ForeignWaypoint",
 		summary:  "a service uses a waypoint that Meshwright does not manage",

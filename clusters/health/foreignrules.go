@@ -78,7 +78,7 @@ func (r *Report) policyKey(f *intent.WorkloadFacts) string {
 func (r *Report) canEvaluateRules(f *intent.WorkloadFacts) bool {
 	isAmbient := slices.ContainsFunc(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == v1.Ambient })
 	hasAliases := slices.ContainsFunc(r.facts.Meshes, func(m intent.MeshFacts) bool { return len(m.TrustDomainAliases) > 0 })
-	awaitsChart := len(f.Pods) == 0
+	awaitsChart := len(f.Pods) == 0 || f.AwaitsPolicies
 	isComplete := r.SeesProxies() && len(f.ForeignPolicies) < intent.MaxFactValues
 	return isComplete && !isAmbient && !hasAliases && !awaitsChart && !f.HasWorkloadEntry
 }

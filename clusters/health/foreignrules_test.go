@@ -171,6 +171,9 @@ func TestForeignRules(t *testing.T) {
 		"too long":        {keptFleet: keptFleet{facts: withRules(onAdminPath + strings.Repeat(" ", intent.MaxRulesBytes))}, want: unknown},
 		"too many pairs":  {keptFleet: keptFleet{facts: withRules(`{"rules":[{"from":[` + many + `],"to":[` + many + `]}]}`)}, want: unknown},
 		"too many in all": {keptFleet: keptFleet{spec: manyRules, facts: withSecond("DENY", manyRules)}, want: unknown},
+		"a new install": {want: unknown, keptFleet: keptFleet{facts: withWorkload(func(w *intent.WorkloadFacts) {
+			w.ForeignPolicies, w.AwaitsPolicies = nil, true
+		})}},
 		"a WorkloadEntry": {keptFleet: keptFleet{facts: withWorkload(func(w *intent.WorkloadFacts) { w.HasWorkloadEntry = true })}, want: unknown},
 		"two API keys": {want: unknown, keptFleet: keptFleet{
 			spec: onKey("revoked"), facts: withSecond("ALLOW", onKey("good")),

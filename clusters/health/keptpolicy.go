@@ -62,6 +62,11 @@ func (e *checks) checkKeptPolicies(w *workload, f *intent.WorkloadFacts) {
 	if len(f.Pods) == 0 || !hasAllPolicies {
 		return
 	}
+	if f.AwaitsPolicies && len(w.kept) > 0 {
+		e.add(response.LevelProgressing, checkKeptPolicy, w, "Try again in a minute.",
+			"The pods with the label %s are new, and the agent has not read their policies yet.", describePods(w.Workload))
+		return
+	}
 
 	for i, entry := range w.kept {
 		entry.Namespace = cmp.Or(entry.Namespace, w.Namespace)
@@ -76,9 +81,6 @@ func (e *checks) checkKeptPolicies(w *workload, f *intent.WorkloadFacts) {
 		switch j := slices.IndexFunc(versions, func(p intent.PolicyFacts) bool { return w.listingOf(p) == changed }); {
 		case len(versions) == 0:
 			level := errorIf(!entry.Allows() || !w.isEnforced) // enforced pods refuse the calls of a missing ALLOW policy
-			if level == response.LevelError && f.IsStarting {  // the agent may see a chart's pods before its policies
-				level = response.LevelProgressing
-			}
 			e.add(level, checkKeptPolicy, w, "Restore the policy from its chart, or remove it from "+w.describeList()+".",
 				"The kept %s does not apply to the pods with the label %s.", name, describePods(w.Workload)).detail = name
 		case j >= 0:

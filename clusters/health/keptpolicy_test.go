@@ -90,7 +90,7 @@ func TestKeptPolicies(t *testing.T) {
 		{name: "an agent that reports no digest", kept: entry("DENY", first), found: policy("DENY", "")},
 		{name: "a chart that is not installed", kept: entry("DENY", first), facts: func(_ *intent.ClusterFacts, w *intent.WorkloadFacts) { w.Pods = nil }},
 		{name: "a chart that is being installed", kept: entry("DENY", first), facts: func(_ *intent.ClusterFacts, w *intent.WorkloadFacts) {
-			w.HasReadyPod, w.IsStarting = false, true
+			w.AwaitsPolicies = true
 		}},
 		{name: "too many policies", kept: entry("DENY", first), found: strings.Repeat(renamed(policy("DENY", first, "ports: [9090]")), intent.MaxFactValues)},
 		{name: "an istiod that doesn't answer", kept: entry("DENY", first), facts: func(f *intent.ClusterFacts, _ *intent.WorkloadFacts) {

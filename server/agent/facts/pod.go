@@ -46,6 +46,7 @@ type pod struct {
 	namedPorts                   []containerPort
 	includedPorts, excludedPorts string // the inbound ports that its sidecar captures
 
+	createdAt       time.Time
 	startingUntil   time.Time
 	proxyStartedAt  time.Time // zero unless the proxy is running
 	hasStartedProxy bool      // the proxy is running or in a crash loop
@@ -125,7 +126,7 @@ func (p podObject) summary() *pod {
 	out := &pod{
 		id: m.Name + "." + m.Namespace, node: p.Spec.NodeName, labels: newSelector(m.Labels).labelSet(), facts: p.facts(),
 		includedPorts: *cmp.Or(m.Annotations.IncludedPorts, new("*")), excludedPorts: m.Annotations.ExcludedPorts,
-		startingUntil: m.CreationTimestamp.Add(startGrace), isJob: m.Labels["job-name"] != "",
+		createdAt: m.CreationTimestamp, startingUntil: m.CreationTimestamp.Add(startGrace), isJob: m.Labels["job-name"] != "",
 	}
 	out.ip = p.Status.PodIP
 	out.version = intent.VersionLabels(m.Labels)

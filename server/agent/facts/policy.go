@@ -2,6 +2,7 @@ package facts
 
 import (
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -32,6 +33,27 @@ func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.Pol
 		}
 	}
 	return distinct(out), hasAllow && slices.ContainsFunc(seen.ManagedAllows, applies)
+}
+
+// installGrace is how long after its first pod a chart may create its policies. Helm creates custom resources last.
+const installGrace = 5 * time.Second
+
+// installTimes holds when each service with pods received its first pod. Later pods don't count, so that replacing pods
+// doesn't change the facts.
+type installTimes map[intent.Workload]time.Time
+
+// awaitsPolicies returns the value of [intent.WorkloadFacts.AwaitsPolicies]. It adds the workload to next, if it has pods.
+func (known installTimes) awaitsPolicies(next installTimes, t policyTarget, seen istiod.Observation, now time.Time) bool {
+	if len(t.pods) == 0 {
+		return false
+	}
+	installedAt, isKnown := known[t.Workload]
+	if !isKnown {
+		oldest := slices.MinFunc(t.pods, func(a, b *pod) int { return a.createdAt.Compare(b.createdAt) })
+		installedAt = slices.MinFunc([]time.Time{oldest.createdAt, now}, time.Time.Compare) // the API server's clock may be ahead
+	}
+	next[t.Workload] = installedAt
+	return !seen.ReadAt.IsZero() && seen.ReadAt.Before(installedAt.Add(installGrace))
 }
 
 // rulesFacts returns the value of [intent.KubernetesFacts.Rules].

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"sigs.k8s.io/yaml"
 
@@ -101,5 +102,36 @@ func TestRulesFacts(t *testing.T) {
 	k.OtherServices = slices.Repeat([]string{strings.Repeat("x", 200)}, intent.MaxFactWorkloads)
 	if _, err := Encode(&intent.ClusterFacts{Kubernetes: k}); err != nil || k.Rules != nil || k.OmitsServices {
 		t.Errorf("a large report has %d rules and %d Services: %v", len(k.Rules), len(k.OtherServices), err)
+	}
+}
+
+func TestAwaitsPolicies(t *testing.T) {
+	start := time.Now()
+	at := func(seconds int) time.Time { return start.Add(time.Duration(seconds) * time.Second) }
+	var known installTimes
+	for _, step := range []struct {
+		name        string
+		createdAt   []int
+		readAt, now int
+		want        bool
+	}{
+		{"the agent starts beside old pods", []int{-600, 0}, 0, 0, false},
+		{"the pods are replaced", []int{19}, 10, 20, false},
+		{"the chart is removed", nil, 20, 30, false},
+		{"the chart is installed", []int{38}, 30, 40, true},
+		{"istiod is read too early", []int{38}, 40, 45, true},
+		{"istiod is read again", []int{38}, 50, 50, false},
+		{"the chart is removed again", nil, 60, 60, false},
+		{"a pod is from the future", []int{9000}, 60, 70, true},
+		{"its wait still ends", []int{9000}, 80, 80, false},
+	} {
+		target, next := policyTarget{}, installTimes{}
+		for _, seconds := range step.createdAt {
+			target.pods = append(target.pods, &pod{createdAt: at(seconds)})
+		}
+		if got := known.awaitsPolicies(next, target, istiod.Observation{ReadAt: at(step.readAt)}, at(step.now)); got != step.want {
+			t.Errorf("when %s, got %t", step.name, got)
+		}
+		known = next
 	}
 }

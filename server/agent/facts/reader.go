@@ -34,6 +34,7 @@ type Reader struct {
 	apiServer *apiServer // nil if the agent has no access to the API server
 	proxies   proxyTracker
 	stalls    stallTracker
+	installs  installTimes
 	roots     *rootHistory
 	prober    *prober
 	receiver  receiver
@@ -175,6 +176,7 @@ func (r *Reader) addKubernetesFacts(
 	}
 
 	r.proxies.observe(seen, now)
+	installs := installTimes{}
 	for _, name := range slices.Sorted(maps.Keys(c.namespaces)) {
 		n := c.namespaces[name]
 		if labels, exists := c.labels[name]; exists {
@@ -186,10 +188,11 @@ func (r *Reader) addKubernetesFacts(
 			})
 		}
 		for _, w := range n.workloads {
-			k.Workloads = append(k.Workloads, r.readWorkload(c, w, seen, now))
+			k.Workloads = append(k.Workloads, r.readWorkload(c, w, seen, installs, now))
 		}
 	}
 	r.proxies.prune(now)
+	r.installs = installs
 	k.Rules = rulesFacts(k.Workloads, seen)
 	k.Routing = c.routingFacts(seen)
 	if !intent.IsRoutingWithinLimits(k.Routing) {
@@ -203,7 +206,14 @@ func (r *Reader) addKubernetesFacts(
 	out.Kubernetes = k
 }
 
-func (r *Reader) readWorkload(c *cluster, w intent.Workload, seen istiod.Observation, now time.Time) intent.WorkloadFacts {
+// readWorkload returns the facts about w, and adds w to installs.
+func (r *Reader) readWorkload(
+	c *cluster,
+	w intent.Workload,
+	seen istiod.Observation,
+	installs installTimes,
+	now time.Time,
+) intent.WorkloadFacts {
 	n := c.namespaces[w.Namespace]
 	pods := n.podsOf(w)
 	out := n.workloadFacts(w, pods, c.nodeAddresses, now)
@@ -222,6 +232,7 @@ func (r *Reader) readWorkload(c *cluster, w intent.Workload, seen istiod.Observa
 		out.HasWorkloadEntry = s.selectsAny(w.Namespace, seen.WorkloadEntries)
 	}
 	out.ForeignPolicies, out.HasManagedAllow = target.foreignPolicies(seen)
+	out.AwaitsPolicies = r.installs.awaitsPolicies(installs, target, seen, now)
 	return out
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
 )
@@ -20,6 +21,8 @@ type Observation struct {
 	Proxies         map[string]ProxyStatus // by POD.NAMESPACE
 	Meshes          []MeshConfig
 	ForeignPolicies []Policy // may contain duplicates
+	// ReadAt is when the objects of all istiods were last read, which may be up to a minute ago. It is zero if none has responded.
+	ReadAt time.Time
 	// ManagedAllows are the namespaces, selectors and targets of Meshwright's own ALLOW policies, in no particular
 	// order. They are listed only if there is a foreign ALLOW policy, whose effect depends on them.
 	ManagedAllows []Policy
@@ -82,6 +85,9 @@ func (r *Reader) observe(ctx context.Context, asked []*istiod, proxies map[strin
 			out.Meshes = append(out.Meshes, c)
 		}
 
+		if out.ReadAt.IsZero() || i.readAt.Before(out.ReadAt) {
+			out.ReadAt = i.readAt
+		}
 		for _, p := range i.policies {
 			out.ForeignPolicies = append(out.ForeignPolicies, i.modes.inherit(p, c.RootNamespace))
 		}

@@ -2,6 +2,7 @@ package istiod_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -52,7 +53,10 @@ func TestObservation(t *testing.T) {
 		}},
 		ManagedAllows: []istiod.Policy{{PolicyFacts: intent.PolicyFacts{Namespace: "shop"}}}, // the extraneous policy
 	}
-	if diff := cmp.Diff(want, compareTarget(t, target, livedIn).Observation); diff != "" {
+	start := time.Now()
+	got := compareTarget(t, target, livedIn).Observation
+	want.ReadAt = slices.MaxFunc([]time.Time{start, got.ReadAt}, time.Time.Compare)
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
