@@ -40,7 +40,8 @@ func (p KeptPolicy) For(namespace string) KeptPolicy {
 
 // Names reports whether the entry p, in the list for pods in namespace, is about any version of policy, whose Namespace must be set.
 func (p KeptPolicy) Names(policy KeptPolicy, namespace string) bool {
-	return p.Name == policy.Name && p.Action == policy.Action && cmp.Or(p.Namespace, namespace) == policy.Namespace
+	hasAction := strings.EqualFold(string(p.Action), string(policy.Action)) // p may not be normalized
+	return p.Name == policy.Name && hasAction && cmp.Or(p.Namespace, namespace) == policy.Namespace
 }
 
 // Accepts is like [KeptPolicy.Names], but also compares the versions.
@@ -81,7 +82,8 @@ func validateKeptPolicies(v *field.Violations, list []KeptPolicy) {
 		}
 		at.In("action").OneOf(string(p.Action), string(Allow), string(Deny), string(Custom))
 		if p.Digest != "" && !policyDigest.MatchString(p.Digest) {
-			at.In("digest").Add("%q is not 16 hexadecimal digits: copy the entry that `meshwright doctor` prints", field.Clip(p.Digest))
+			at.In("digest").Add("%q is not 16 hexadecimal digits: copy the entry that `meshwright init` or `meshwright doctor` prints",
+				field.Clip(p.Digest))
 		}
 		if first := slices.Index(list, p); first < i {
 			at.Add("is already at index %d", first)

@@ -50,7 +50,8 @@ func (e *checks) checkForeignPolicies(w *workload, f *intent.WorkloadFacts) {
 				"may allow callers that no intent allows, while the service's clients may make calls that the policy would refuse",
 			).onlyAllows = true
 		default:
-			e.addUnlessKept(response.LevelUnknown, w, p, "may allow calls that Meshwright's policies refuse, and the reverse").onlyAllows = true
+			e.addUnlessKept(response.LevelUnknown, w, p,
+				"may allow calls that Meshwright's policies refuse, and the reverse").onlyAllows = true
 		}
 	}
 	if len(allows) > 0 {

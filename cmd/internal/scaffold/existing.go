@@ -212,7 +212,7 @@ func (e *existing) updateService(doc *v1.Service, s *service, namespace string) 
 	}
 	changes = append(changes, updatePorts(doc, all, s)...)
 	warnOfRefusedCallers(spec, s, namespace)
-	warnOfUnlistedPolicies(spec, s, namespace)
+	compareKeptPolicies(spec, s, namespace)
 
 	for _, c := range uniqueClients(s.audited) {
 		switch {
@@ -260,18 +260,31 @@ func keeps(spec *v1.ServiceDocumentSpec, version v1.KeptPolicy, namespace string
 	return slices.ContainsFunc(spec.KeptPolicies, func(entry v1.KeptPolicy) bool { return entry.Accepts(version, namespace) })
 }
 
-// warnOfUnlistedPolicies prints the entries that spec lacks. They are not added, because only the user may accept a policy.
-func warnOfUnlistedPolicies(spec *v1.ServiceDocumentSpec, s *service, namespace string) {
+// compareKeptPolicies warns of the differences between the manifests' policies and the list in spec. It changes nothing, because only
+// the user may accept a policy.
+func compareKeptPolicies(spec *v1.ServiceDocumentSpec, s *service, namespace string) {
 	for _, kept := range s.app.kept {
-		version := kept.version
-		advice := ""
-		if version.Allows() {
-			advice = " If clients replace some of its rules, remove those rules first."
+		rest := kept.policy.irreplaceableRules()
+		remainder := kept.policy.version(rest)
+		switch {
+		case keeps(spec, kept.version, namespace), len(rest) == 0: // see warnOfRefusedCallers
+		case keeps(spec, remainder, namespace):
+			s.findings.add("%s still has its converted rules. Remove them after the clients are enforced wherever it is installed.",
+				kept.policy)
+		case remainder != kept.version:
+			s.findings.add("This version of %s is not in keptPolicies. Remove the rules that clients can replace, review the rest, and add %s.",
+				kept.policy, remainder.For(namespace))
+		default:
+			s.findings.add("This version of %s is not in keptPolicies. To keep it, review it, and add %s.",
+				kept.policy, kept.version.For(namespace))
 		}
-		isNamed := slices.ContainsFunc(spec.KeptPolicies, func(entry v1.KeptPolicy) bool { return entry.Names(version, namespace) })
-		if !keeps(spec, version, namespace) && (isNamed || !kept.policy.isReplaceable) {
-			s.findings.add("This version of AuthorizationPolicy %s/%s is not in keptPolicies.%s To keep it, review it, and add %s.",
-				version.Namespace, version.Name, advice, version.For(namespace))
+	}
+
+	for _, entry := range spec.KeptPolicies {
+		isInManifests := slices.ContainsFunc(s.app.kept, func(kept keptPolicy) bool { return entry.Names(kept.version, namespace) })
+		if !isInManifests && cmp.Or(entry.Namespace, namespace) == namespace { // a chart rarely has the root namespace's policies
+			s.findings.add("The manifests have no %s policy %s for these pods, but it is in keptPolicies. Restore the policy, or remove its entry.",
+				entry.Action, entry.Name)
 		}
 	}
 }

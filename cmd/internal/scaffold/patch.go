@@ -132,7 +132,8 @@ func (g *group) warnOfSharedAccounts(p *patch) {
 			remedy = "Set serviceAccountName to " + strings.Join(changes, "; ") + ". With --patch, this command writes these changes for kustomize"
 		}
 		g.warnings.add("%s. %s", problem, remedy)
-		g.todos.addToList("All pods that run as one of these service accounts have the same access, because they can't be told apart", account)
+		g.todos.addToList("All pods that run as one of these service accounts have the same access, because they can't be told apart",
+			account)
 	}
 }
 

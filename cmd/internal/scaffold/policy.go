@@ -25,8 +25,8 @@ type policy struct {
 	isMeshWide      bool
 	obstacle        error // why the policy can be neither converted nor listed, or nil
 
-	// isReplaceable is true if clients could replace the whole policy, but its apps already have documents.
-	isReplaceable bool
+	// replaceable holds the indexes of the rules that clients could replace. It is set only if the apps already have documents.
+	replaceable []int
 }
 
 func (p *policy) String() string { return "AuthorizationPolicy " + p.namespace + "/" + p.name }
@@ -36,6 +36,16 @@ func (p *policy) version(rules []json.RawMessage) v1.KeptPolicy {
 	spec, _ := json.Marshal(map[string]any{"rules": rules, "provider": p.provider}) //nolint:errchkjson // Both were JSON.
 	digest, _ := resource.PolicyRules(spec)
 	return v1.KeptPolicy{Name: p.name, Namespace: p.namespace, Action: p.action, Digest: digest}
+}
+
+// irreplaceableRules returns the rules that p.replaceable does not list.
+func (p *policy) irreplaceableRules() (rules []json.RawMessage) {
+	for i, rule := range p.rules {
+		if !slices.Contains(p.replaceable, i) {
+			rules = append(rules, rule)
+		}
+	}
+	return rules
 }
 
 // A keptPolicy is a policy that stays, with the version that remains once its converted rules are removed.
@@ -149,7 +159,8 @@ func (g *group) convertPolicy(m *manifests, p *policy) (rest []json.RawMessage) 
 	apps := slices.DeleteFunc(g.sortedApps(), func(a *app) bool { return !slices.Contains(a.policies, p) })
 	if len(apps) == 0 {
 		if !p.isMeshWide {
-			g.todos.addToList("These policies were not converted, because they select no pods that have a Service document. Keep them", p.name)
+			g.todos.addToList("These policies were not converted, because they select no pods that have a Service document. Keep them",
+				p.name)
 		}
 		return p.rules
 	}
@@ -222,10 +233,11 @@ func implies(selector, other labels.Set) bool {
 
 // compareWithDocuments records what p grants to the apps that already have documents. Those grants only lead to warnings.
 func (g *group) compareWithDocuments(m *manifests, p *policy, apps []*app) {
-	p.isReplaceable = true
-	for _, text := range p.rules {
+	for i, text := range p.rules {
 		r, err := g.checkRule(m, p, text, apps)
-		p.isReplaceable = p.isReplaceable && err == nil
+		if err == nil {
+			p.replaceable = append(p.replaceable, i)
+		}
 		for _, a := range apps {
 			if err == nil && a.hasDocument {
 				g.grantRule(m, p, r, a)

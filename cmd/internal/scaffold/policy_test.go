@@ -341,6 +341,25 @@ func TestNextVersionOfKeptPolicies(t *testing.T) {
 		t.Errorf("with the same chart, the result is:\n%s", describe(same))
 	}
 	golden.Check(t, "testdata/policies/kept.yaml", documents+describe(generate(t, chart("/debug")+documents, options)))
+
+	lowercase := strings.ReplaceAll(documents, "action: DENY", "action: deny")
+	if same := generate(t, chart("/admin")+lowercase, options); len(same.Warnings) > 0 {
+		t.Errorf("with an action in lowercase, the warnings are %q", same.Warnings)
+	}
+	golden.Check(t, "testdata/policies/dropped.yaml", describe(generate(t, storeManifests+documents, options)))
+}
+
+// TestPartlyConvertedAgain passes the documents together with a policy that still has its converted rule. No offered entry may accept that rule.
+func TestPartlyConvertedAgain(t *testing.T) {
+	options := Options{Namespace: "shop", Clusters: []string{"a"}}
+	chart := func(path string) string {
+		return storeManifests + policyManifest("shop", "store", "{selector: {matchLabels: {app: store}}, rules: [{to: [{operation: {paths: ["+path+"]}}]},"+
+			"{from: [{source: {principals: [cluster.local/ns/shop/sa/web]}}]}]}") +
+			"---\n{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: plain}, spec: {selector: {matchLabels: {app: store}}, mtls: {mode: PERMISSIVE}}}\n"
+	}
+	documents := "---\n" + string(generate(t, chart("/metrics"), options).Documents)
+	golden.Check(t, "testdata/policies/partly.yaml",
+		documents+describe(generate(t, chart("/metrics")+documents, options))+describe(generate(t, chart("/stats")+documents, options)))
 }
 
 func TestOtherRootNamespace(t *testing.T) {

@@ -37,7 +37,8 @@ func (g *group) addReferences(m *manifests) {
 		case "DestinationRule.networking.istio.io":
 			s := g.serviceOfHost(text(o.Object, "spec", "host"), namespace)
 			if s != nil && len(find(o.Object, "spec", "trafficPolicy")) > 0 {
-				s.addCommonTodo("These objects apply only to callers in the same cluster, and conflict with trafficPolicy. For callers in other clusters, move their settings to trafficPolicy", name)
+				s.addCommonTodo("These objects apply only to callers in the same cluster, and conflict with trafficPolicy. For callers in other clusters, move their settings to trafficPolicy",
+					name)
 			}
 		case "ServiceMonitor.monitoring.coreos.com", "PodMonitor.monitoring.coreos.com":
 			g.addMonitor(o, name, namespace)
@@ -47,7 +48,8 @@ func (g *group) addReferences(m *manifests) {
 			}
 		case "Sidecar.networking.istio.io":
 			if namespace == g.namespace {
-				g.todos.addToList(`These Sidecars limit the hosts that their pods can call. To let the pods call global names, they must import "./*.mesh.internal"`, o.GetName())
+				g.todos.addToList(`These Sidecars limit the hosts that their pods can call. To let the pods call global names, they must import "./*.mesh.internal"`,
+					o.GetName())
 			}
 		case "NetworkPolicy.networking.k8s.io":
 			if namespace == g.namespace {
@@ -88,7 +90,8 @@ func (g *group) addIngress(o *unstructured.Unstructured, name, namespace string)
 		case class == "istio":
 			s.admitRoute(name, client{})
 		default:
-			s.addCommonTodo("Admit the ingress controllers of these objects before you turn off audit mode (see `meshwright help tasks/infrastructure`)", name)
+			s.addCommonTodo("Admit the ingress controllers of these objects before you turn off audit mode (see `meshwright help tasks/infrastructure`)",
+				name)
 		}
 	}
 }
@@ -176,13 +179,15 @@ func (s *service) admitRoute(route string, gateway client) {
 }
 
 func (s *service) withholdRoute(route string) {
-	s.addCommonTodo("These routes from a gateway add no client, because your policies decide which of their calls are allowed. If one uses subsets, read `meshwright help reference/failover` before you add a client in another cluster", route)
+	s.addCommonTodo("These routes from a gateway add no client, because your policies decide which of their calls are allowed. If one uses subsets, read `meshwright help reference/failover` before you add a client in another cluster",
+		route)
 }
 
 // noteOwnRoutes says which callers bypass the manifests' own routes. s may be nil.
 func (s *service) noteOwnRoutes(object string) {
 	if s != nil {
-		s.addCommonTodo("These objects route only the calls to a Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass them (see `meshwright help tasks/canary`)", object)
+		s.addCommonTodo("These objects route only the calls to a Kubernetes name from within a cluster. Calls to the global name and calls from other clusters bypass them (see `meshwright help tasks/canary`)",
+			object)
 	}
 }
 
@@ -253,6 +258,10 @@ func (g *group) addPermissivePorts(o *unstructured.Unstructured, name string) {
 		if len(a.services) == 0 || !selector.Matches(labels.Set(a.workloads[0].Template.Labels)) {
 			continue
 		}
+		if mode := text(o.Object, "spec", "mtls", "mode"); !selector.Empty() && (mode == "PERMISSIVE" || mode == "DISABLE") {
+			a.services[0].todos.add("%s has the mode %s, and enforcing generates a STRICT one. The cluster is then degraded until you remove it from its chart. To admit callers without a sidecar, see `meshwright help tasks/infrastructure`.",
+				name, mode)
+		}
 		for port := range modes {
 			if mode := text(modes, port, "mode"); mode == "PERMISSIVE" || mode == "DISABLE" {
 				a.services[0].todos.add("%s accepts plaintext on pod port %s, and enforcing may refuse those calls. The cluster is degraded until you admit them, or remove the exception: see `meshwright help tasks/infrastructure`.",
@@ -271,7 +280,8 @@ func (g *group) addNetworkPolicy(o *unstructured.Unstructured, name string) {
 	}
 	for _, a := range g.apps {
 		if len(a.services) > 0 && selectorAt(o, "spec", "podSelector").Matches(labels.Set(a.workloads[0].Template.Labels)) {
-			a.services[0].addCommonTodo("These objects also restrict callers. They must admit each client, and the east-west gateway's pods for clients in other clusters", name)
+			a.services[0].addCommonTodo("These objects also restrict callers. They must admit each client, and the east-west gateway's pods for clients in other clusters",
+				name)
 		}
 	}
 }

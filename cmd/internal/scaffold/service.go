@@ -200,7 +200,8 @@ func (s *service) explainPolicies(mode string) {
 			s.notes.add("Enforcing rules with paths makes the port refuse all paths with an encoded slash (%%2F).")
 		}
 		if g.isOfAnyTrustDomain {
-			s.notes.addToList("These clients match only this cluster's trust domain, so their callers in other clusters lose their access", g.name())
+			s.notes.addToList("These clients match only this cluster's trust domain, so their callers in other clusters lose their access",
+				g.name())
 		}
 	}
 }

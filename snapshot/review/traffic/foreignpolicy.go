@@ -56,8 +56,9 @@ func (a *arrival) doubtKeptPolicies(o response.Outcome) response.Outcome {
 		mayAdmit := isRefused && p.Allows() && o.Cause != response.CauseDenied
 		mayRefuse := !isRefused && (!p.Allows() || o.Cause == response.CauseOpen || o.Cause == response.CauseAudit)
 		if mayAdmit || mayRefuse {
-			return unknown(response.CauseForeignPolicy, service.Path, "",
-				"the service keeps policies of its own, whose rules on this cluster can't be evaluated; apart from that, %s", o.Message)
+			return unknown(response.CauseForeignPolicy, service.Path,
+				"Read the policy in the cluster. Only a connected agent can report its rules.",
+				"the rules of the kept %s policy %s are not known; apart from that, %s", p.Action, p.Name, o.Message)
 		}
 	}
 	return o

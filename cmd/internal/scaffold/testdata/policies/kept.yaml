@@ -36,5 +36,5 @@ spec:
   - {name: everyone, action: ALLOW, digest: ca1457c0cbcd0e56}
   - {name: no-admin, action: DENY, digest: 0f6f9f18ec09360e}
   - {name: opa, action: CUSTOM, namespace: istio-system}
-# warning: Service store: This version of AuthorizationPolicy shop/everyone is not in keptPolicies. If clients replace some of its rules, remove those rules first. To keep it, review it, and add {name: everyone, action: ALLOW, digest: "064f64c387f4f347"}.
+# warning: Service store: This version of AuthorizationPolicy shop/everyone is not in keptPolicies. To keep it, review it, and add {name: everyone, action: ALLOW, digest: "064f64c387f4f347"}.
 # warning: Service store: This version of AuthorizationPolicy shop/no-admin is not in keptPolicies. To keep it, review it, and add {name: no-admin, action: DENY, digest: "baddf2d88f729411"}.
