@@ -151,6 +151,16 @@ func TestFacts(t *testing.T) {
 			return nil
 		})
 	}
+	expectAwaited := func(isAwaited bool) {
+		for _, i := range []int{1, 4, 5} {
+			want.Kubernetes.Workloads[i].AwaitsPolicies = isAwaited
+		}
+	}
+	compared.Observation.ReadAt = now.Add(-time.Hour)
+	expectAwaited(true)
+	check("while istiod's objects are older than the pods")
+	compared.Observation.ReadAt = now.Add(time.Minute)
+	expectAwaited(false)
 	check("at first")
 	addPod(shop+"/pods/catalog-2", "labels: {app: catalog, tier: web}", catalog)
 	setStatus(shop+"/pods/catalog-1", "Running", "False")
