@@ -202,7 +202,7 @@ func TestChainWithFleetScope(t *testing.T) {
 				t.Errorf("with gateways: %t, the preview of %d shops has %d bytes, and the wrong warnings", hasGateways, shops, len(preview))
 			}
 			written := s.must(200, "PATCH", service.URL(), body, mergePatchHeader).body
-			if want := fmt.Sprintf("add an address to its gateways (and %d more like this)", shops-4); !hasGateways && !strings.Contains(written, want) {
+			if want := fmt.Sprintf("until it is in service (and %d more like this)", shops-4); !hasGateways && !strings.Contains(written, want) {
 				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
 			}
 			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", urlOf(string(service))+"/status", "").body)}
