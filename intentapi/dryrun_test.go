@@ -24,6 +24,9 @@ func startWithViewer(t *testing.T) (c *tenants, viewer *server, normalize func(r
 	return c, s.withToken(issuer.Token("reviewer")), func(r reply) string { return fmt.Sprint(r.status, " ", varying.ReplaceAllString(r.body, "")) }
 }
 
+// bankName matches the whole of a name whose start bankObject matches.
+var bankName = regexp.MustCompile(`(` + bankObject.String() + `)[\w./-]+`)
+
 // TestViewerDryRun first sends each of a hostile tenant's writes as a dry run by a viewer. The viewer must
 // receive the same response as the project's editor, learn nothing about the other project, and change nothing.
 func TestViewerDryRun(t *testing.T) {
@@ -34,6 +37,7 @@ func TestViewerDryRun(t *testing.T) {
 		c.run(i, s)
 	}
 	statuses := map[int]int{}
+	var ownValues []string // the bank's names that the tenant has stored as text, which a plan may quote
 	for i := range 80 {
 		method, path, body, _ := hostile.nextRequest(c.hostile)
 		if strings.HasPrefix(path, "/v2/rollouts/") { // rollout actions don't support dry runs
@@ -51,7 +55,11 @@ func TestViewerDryRun(t *testing.T) {
 		got := viewer.raw(method, dryRun, body, headers...)
 		statuses[got.status]++
 		diff(t, "the viewer's answer to "+request, normalize(c.hostile.raw(method, dryRun, body, headers...)), normalize(got))
-		if bankObject.MatchString(got.body) && !namesBank(request) {
+		unquoted := got.body
+		for _, value := range ownValues {
+			unquoted = strings.ReplaceAll(unquoted, value, "")
+		}
+		if bankObject.MatchString(unquoted) && !namesBank(request) {
 			t.Fatalf("%s\nnames the other project: %s", request, got.body)
 		}
 		diff(t, "the viewer's write "+request, 403, viewer.raw(method, path, body, headers...).status)
@@ -62,6 +70,9 @@ func TestViewerDryRun(t *testing.T) {
 			got.status = 409
 		}
 		diff(t, "the editor's write after "+request, got.status/100, c.hostile.raw(method, path, body, headers...).status/100)
+		if got.status/100 == 2 {
+			ownValues = append(ownValues, bankName.FindAllString(body, -1)...)
+		}
 	}
 	if statuses[200] < 10 || statuses[403] < 5 {
 		t.Errorf("too few dry runs pass, or exceed the grants: %v", statuses)
