@@ -234,7 +234,7 @@ build-telemetry: ## Build the Jaeger and collector binaries that the tests use (
 
 .PHONY: install-prometheus
 install-prometheus:
-	@./test/install.sh apt prometheus promtool=prometheus
+	@./test/install.sh apt prometheus promtool=prometheus prometheus-alertmanager amtool=prometheus-alertmanager
 
 # npm, which comes with Node.js, installs the accessibility checker axe-core.
 .PHONY: install-chromium

@@ -63,6 +63,7 @@ func TestFailingServices(t *testing.T) {
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	refused := callTo("web", intent.FailureNoConnection, 0)
 	refused.IsPersistent = true
+	refused.Rate.IsFrequent = true
 	s.reportFailedCalls("edge-1", refused)
 
 	basket := response.FailingService{

@@ -49,11 +49,15 @@ func TestStoppedRollouts(t *testing.T) {
 		t.Helper()
 		diff(t, name, listed, listedFor("viewer"))
 		diff(t, name+", for another tenant", []bool(nil), listedFor("viewer-elsewhere"))
-		diff(t, name+", the metrics", map[string]float64{
+		want := map[string]float64{
 			"meshwright_rollouts_active":                   float64(len(listed)),
 			"meshwright_rollouts_needing_attention":        paused,
 			"meshwright_rollout_failure_timestamp_seconds": 0,
-		}, s.rolloutMetrics())
+		}
+		if paused > 0 {
+			want["meshwright_health_rollouts_needing_attention shop"] = paused
+		}
+		diff(t, name+", the metrics", want, s.rolloutMetrics())
 	}
 	check("started", 0, false)
 
@@ -97,7 +101,9 @@ func TestRolloutToMissingVersion(t *testing.T) {
 	wait.True(t, "the rollback", func() bool { return s.rollout(url).Reason != "" })
 	got := s.rollout(url)
 	diff(t, "the reason", "acme/edge-1 in wave 1 rejected the change: a proxy rejects its configuration ("+want.String()+")", got.Reason)
-	diff(t, "the time of the failure", float64(got.Events[1].At.Unix()), s.rolloutMetrics()["meshwright_rollout_failure_timestamp_seconds"])
+	for _, series := range []string{"meshwright_rollout_failure_timestamp_seconds", "meshwright_health_rollout_failure_timestamp_seconds shop"} {
+		diff(t, series, float64(got.Events[1].At.Unix()), s.rolloutMetrics()[series])
+	}
 }
 
 // TestDeniedClients checks which denials a service's status shows.

@@ -56,12 +56,15 @@ type FailureRate struct {
 	IsFrequent bool `json:"isFrequent,omitempty"`
 }
 
+// IsSevere reports whether a call has recently failed at least ten times a minute, even if that is usual.
+func (r FailureRate) IsSevere() bool {
+	const minPerHour = 10 * 60
+	return r.Recent >= minPerHour
+}
+
 // IsSevereOutage reports whether a call has an outage with at least ten failures a minute. Only such an outage of timeouts,
 // resets or overflows affects health, because a loaded app always has some of these.
-func (r FailureRate) IsSevereOutage() bool {
-	const minPerHour = 10 * 60
-	return r.HasHistory && r.IsOutage && r.Recent >= minPerHour
-}
+func (r FailureRate) IsSevereOutage() bool { return r.HasHistory && r.IsOutage && r.IsSevere() }
 
 // A FailedCallKey describes a kind of failed call. Any pod can forge a record, so only Reporter is known to be
 // true.

@@ -44,7 +44,7 @@ func (h HubStatus) Hub() HubStatus { return h }
 // FailingService is a service whose calls keep failing, according to the proxies of one project.
 type FailingService struct {
 	Service string `json:"service"` // project/group/service; the name of an external service starts with its kind
-	Project string `json:"project"` // the project that has reported the failures, which may be a client's
+	Project string `json:"project"` // the project whose pods fail to make or serve the calls, which may be a client's
 	// Whether calls have an outage in at least half of the callers' or the servers' clusters, which is worth a page.
 	IsOutage bool            `json:"outage"`
 	Callers  FailingClusters `json:"callers"` // the clusters on which the project has placed a client

@@ -13,7 +13,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot"
 )
 
 // Store is the replicated store.
@@ -92,7 +91,7 @@ func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
 	all := []*prometheus.Desc{
 		fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind,
 		fleetInstallers, fleetUnused, fleetPaused, fleetAgents, fleetLag,
-		namedErrors, namedShares, namedOutages, namedProblems, namedOmitted,
+		namedErrors, namedShares, namedOutages, namedUnready, namedProbers, namedFailedProbers, namedProblems, namedOmitted,
 	}
 	for _, d := range all {
 		descs <- d
@@ -127,7 +126,7 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	versions := map[string]int{}
 	// Queries to the other nodes have their own timeout.
 	v := c.observer.observe(context.Background(), st)
-	named := namedSeries{services: v.evaluator.NewServiceTally(), errors: map[string][]clusterError{}, problems: snapshot.ProblemCounts{}}
+	named := newNamedSeries(v.evaluator)
 	v.visitFleet(context.Background(), func(o *intent.Object, status *briefStatus) {
 		named.add(o.Path, status.report)
 		named.addProblems(v.Snapshots.Summary(o.Path))

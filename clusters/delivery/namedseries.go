@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// namedPrefix starts the names of the metrics whose labels name clusters, projects and services.
-const namedPrefix = "meshwright_health_"
+// NamedPrefix starts the names of the metrics whose labels name clusters, projects and services. See [WithoutNamedSeries].
+const NamedPrefix = "meshwright_health_"
 
 // These limits bound a scrape of a fleet in which everything fails. Errors and services are limited separately.
 const (
@@ -25,17 +25,23 @@ const (
 )
 
 var (
-	namedErrors = prometheus.NewDesc(namedPrefix+"errors", "1 for each kind of finding that degrades a cluster.",
+	namedErrors = prometheus.NewDesc(NamedPrefix+"errors", "1 for each kind of finding that degrades a cluster.",
 		[]string{"cluster", "project", "service", "check"}, nil)
-	namedShares = prometheus.NewDesc(namedPrefix+"service_failing_ratio",
+	namedShares = prometheus.NewDesc(NamedPrefix+"service_failing_ratio",
 		"Share of the reporting clusters in which calls to a service keep failing, by side (callers, servers) and class (outage, warning).",
 		[]string{"project", "service", "side", "class"}, nil)
-	namedOutages = prometheus.NewDesc(namedPrefix+"service_outage", "1 if a failing service is worth a page, and 0 if it only warns.",
+	namedOutages = prometheus.NewDesc(NamedPrefix+"service_outage", "1 if a failing service is worth a page, and 0 if it only warns.",
 		[]string{"project", "service"}, nil)
-	namedProblems = prometheus.NewDesc(namedPrefix+"problems",
+	namedUnready = prometheus.NewDesc(NamedPrefix+"gateway_unready", "1 if a gateway that calls need has no ready pod.",
+		[]string{"cluster", "role"}, nil)
+	namedProbers = prometheus.NewDesc(NamedPrefix+"gateway_probing_clusters",
+		"Clusters that probe a cluster's east-west gateway, if at least one of them can't connect.", []string{"cluster"}, nil)
+	namedFailedProbers = prometheus.NewDesc(NamedPrefix+"gateway_failing_clusters",
+		"Clusters whose probes can't connect to a cluster's east-west gateway.", []string{"cluster"}, nil)
+	namedProblems = prometheus.NewDesc(NamedPrefix+"problems",
 		"Problems that fail a project's intents, or that report stale keys of an issuer, summed over all clusters.",
 		[]string{"project", "problem"}, nil)
-	namedOmitted = prometheus.NewDesc(namedPrefix+"omitted",
+	namedOmitted = prometheus.NewDesc(NamedPrefix+"omitted",
 		"Errors and failing services that exceed the limits, and have no series. Only a viewer of all projects receives this metric.",
 		[]string{"kind"}, nil)
 )
@@ -44,16 +50,26 @@ var (
 func WithoutNamedSeries(all prometheus.Gatherer) prometheus.Gatherer {
 	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		families, err := all.Gather()
-		return slices.DeleteFunc(families, func(f *dto.MetricFamily) bool { return strings.HasPrefix(f.GetName(), namedPrefix) }), err
+		return slices.DeleteFunc(families, func(f *dto.MetricFamily) bool { return strings.HasPrefix(f.GetName(), NamedPrefix) }), err
 	})
 }
 
 // namedSeries collects what is broken during one scrape.
 type namedSeries struct {
 	services      *health.ServiceTally
+	gateways      *health.GatewayTally
 	errors        map[string][]clusterError // by project
 	omittedErrors int
 	problems      snapshot.ProblemCounts
+}
+
+func newNamedSeries(v *health.Evaluator) *namedSeries {
+	return &namedSeries{
+		services: v.NewServiceTally(),
+		gateways: v.NewGatewayTally(),
+		errors:   map[string][]clusterError{},
+		problems: snapshot.ProblemCounts{},
+	}
 }
 
 type clusterError struct {
@@ -68,6 +84,7 @@ func errorsInTurns(r *health.Report) []health.ErrorKey {
 
 func (s *namedSeries) add(cluster intent.Path, r *health.Report) {
 	s.services.Add(r)
+	s.gateways.Add(r)
 	keys := errorsInTurns(r)
 	s.omittedErrors += max(len(keys)-maxErrorsPerCluster, 0)
 	for _, key := range keys[:min(len(keys), maxErrorsPerCluster)] {
@@ -90,6 +107,14 @@ func (s *namedSeries) addProblems(summary *snapshot.Summary) {
 func (s *namedSeries) export(gauge func(d *prometheus.Desc, value float64, labels ...string)) {
 	for kind, n := range s.problems {
 		gauge(namedProblems, float64(n), kind.Project.Name(), string(kind.Name))
+	}
+
+	for _, g := range s.gateways.Unready() {
+		gauge(namedUnready, 1, g.Cluster.ShortClusterName(), string(g.Role))
+	}
+	for cluster, count := range s.gateways.Unreachable() {
+		gauge(namedProbers, float64(count.All), cluster.ShortClusterName())
+		gauge(namedFailedProbers, float64(count.Failed), cluster.ShortClusterName())
 	}
 
 	for _, all := range s.errors {

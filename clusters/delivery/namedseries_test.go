@@ -3,6 +3,7 @@ package delivery
 import (
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http/httptest"
 	"regexp"
 	"slices"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 )
@@ -30,12 +32,13 @@ func (r *rig) scrape() string {
 
 // namedSeries returns the named series whose names continue with the regular expression rest.
 func (r *rig) namedSeries(rest string) []string {
-	return regexp.MustCompile(`(?m)^`+namedPrefix+rest+`.*`).FindAllString(r.scrape(), -1)
+	return regexp.MustCompile(`(?m)^`+NamedPrefix+rest+`.*`).FindAllString(r.scrape(), -1)
 }
 
-// sent returns a lasting failure of the calls from app to the host that starts with name.
+// sent returns a lasting failure of all calls from app to the host that starts with name.
 func sent(app, name string, reason intent.FailureReason) intent.FailedCallFacts {
-	return intent.FailedCallFacts{IsPersistent: true, FailedCallKey: intent.FailedCallKey{
+	rate := intent.FailureRate{IsFrequent: reason == intent.FailureNoEndpoint || reason == intent.FailureNoConnection}
+	return intent.FailedCallFacts{IsPersistent: true, Rate: rate, FailedCallKey: intent.FailedCallKey{
 		Reporter: intent.Pods{Namespace: "shop", Selector: "app=" + app}, Reason: reason, Host: name + ".shop.mesh.internal", Port: 8080,
 	}}
 }
@@ -53,11 +56,42 @@ func severe(f intent.FailedCallFacts) intent.FailedCallFacts {
 	return f
 }
 
-// addCollector adds an app to a project. It runs on dc-0, and calls local-0 in the shops, and central-0.
-func (c *reportingChain) addCollector(project string) (call func(name string) intent.FailedCallFacts) {
+// stray returns a failure that happens about once a minute.
+func stray(f intent.FailedCallFacts) intent.FailedCallFacts {
+	f.Rate = intent.FailureRate{Recent: 60, HasHistory: true}
+	return f
+}
+
+// report is like fail, but edit changes the facts of the workloads with the label selector.
+func (c *reportingChain) report(names, selector string, edit func(*intent.WorkloadFacts), calls ...intent.FailedCallFacts) {
+	c.editWorkload = func(w *intent.WorkloadFacts) {
+		if w.Workload.Selector == selector {
+			edit(w)
+		}
+	}
+	c.fail(names, calls...)
+	c.editWorkload = nil
+}
+
+func removePods(w *intent.WorkloadFacts)    { w.Pods, w.HasReadyPod = nil, false }
+func failPods(w *intent.WorkloadFacts)      { w.HasReadyPod = false }
+func changeAccount(w *intent.WorkloadFacts) { w.Pods[0].ServiceAccount = "other" }
+
+// probe makes the clusters report a result for each of their probes of server, and the calls as failed.
+func (c *reportingChain) probe(names, server string, result intent.ProbeResult, calls ...intent.FailedCallFacts) {
+	c.probes = nil
+	for _, address := range c.State().Get(intent.ClusterPath("edge", server)).ClusterSpec().Gateways[0].Addresses {
+		c.probes = append(c.probes, intent.ProbeFacts{Cluster: "edge/" + server, Address: net.JoinHostPort(address, "15443"), Result: result})
+	}
+	c.fail(names, calls...)
+	c.probes = nil
+}
+
+// addCollector adds an app to a project. It runs on cluster, and calls local-0 in the shops, and central-0.
+func (c *reportingChain) addCollector(project, cluster string) (call func(name string) intent.FailedCallFacts) {
 	group := &intent.GroupRef{Project: project, Group: "office"}
 	c.put(group.Path(), &intent.GroupSpec{Namespace: "office", Placements: []intent.Placement{
-		{App: "collector", Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: "dc-0"}}},
+		{App: "collector", Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: cluster}}},
 	}})
 	spec := fleettest.ChainServiceSpec("local-0")
 	spec.PerClusterNames = true
@@ -97,23 +131,79 @@ func TestNamedSeries(t *testing.T) {
 			c.disconnect("shop-1 shop-2 shop-3 " + centers)
 			c.fail("shop-0", toCenter, severe(received("local-5", "local-6", "NoConnection")), sent("local-0", "invented", "NoEndpoint"))
 		}},
+		{"one shop forges failed calls and probes for a working service", func(c *reportingChain) {
+			c.disconnect("shop-1 shop-2 shop-3")
+			c.probe("shop-0", "dc-0", intent.ProbeNoConnection, toCenter)
+		}},
+		{"stray failures at both ends", func(c *reportingChain) {
+			c.fail(shops, stray(toCenter), stray(sent("local-6", "local-5", "NoEndpoint")))
+			c.fail(centers, stray(received("central-0", "local-0", "NoConnection")))
+		}},
+		{"stray failures while one center is offline", func(c *reportingChain) { c.disconnect("dc-0"); c.fail(shops, stray(toCenter)) }},
+		{"stray failures just after the hub's restart", func(c *reportingChain) { c.later = 0; c.fail(shops, stray(toCenter)) }},
+		{"rare calls to dark centers", func(c *reportingChain) { c.disconnect(centers); c.fail(shops, stray(toCenter)) }},
+		{"rare calls to a service without a ready pod", func(c *reportingChain) {
+			c.report(centers, "app=central-0", failPods)
+			c.fail(shops, stray(toCenter))
+		}},
+		{"a service without pods that nobody calls", func(c *reportingChain) { c.report(centers, "app=central-0", removePods) }},
+		{"another project calls a service without pods", func(c *reportingChain) {
+			call := c.addCollector("bank", "shop-0")("central-0")
+			c.report(centers, "app=central-0", removePods)
+			c.fail("shop-0", stray(call))
+		}},
+		{"another project calls a service that has pods in one center", func(c *reportingChain) {
+			call := c.addCollector("bank", "shop-0")("central-0")
+			c.report("dc-0", "app=central-0", removePods)
+			c.fail("shop-0", call)
+		}},
+		{"another project calls a service without pods, and one center is offline", func(c *reportingChain) {
+			call := c.addCollector("bank", "shop-0")("central-0")
+			c.report(centers, "app=central-0", removePods)
+			c.disconnect("dc-1")
+			c.fail("shop-0", call)
+		}},
+		{"another project calls a shop without pods by its name", func(c *reportingChain) {
+			call := c.addCollector("bank", "dc-0")("shop-0.edge.local-0")
+			c.report(shops, "app=local-0", removePods)
+			c.fail("dc-0", call)
+		}},
+		{"one shop's local service has no pods", func(c *reportingChain) {
+			c.report("shop-0", "app=local-5", removePods, sent("local-6", "local-5", "NoEndpoint"))
+		}},
+		{"a client has no pods in the only center, and its service has stray failures", func(c *reportingChain) {
+			c.addCollector("retail", "dc-0")
+			c.report("dc-0", "app=collector", removePods)
+			c.disconnect("dc-1")
+			c.fail(shops, stray(toCenter))
+		}},
+		{"a client's service account has changed", func(c *reportingChain) {
+			c.addCollector("bank", "dc-0")
+			c.report("dc-0", "app=collector", changeAccount)
+		}},
 		{"a center calls closed shops by their names", func(c *reportingChain) {
 			c.disconnect(shops)
-			c.fail("dc-0", c.addCollector("bank")("shop-0.edge.local-0"))
+			c.fail("dc-0", c.addCollector("bank", "dc-0")("shop-0.edge.local-0"))
 		}},
 		{"a center calls closed shops by the global name", func(c *reportingChain) {
 			c.disconnect(shops)
-			c.fail("dc-0", c.addCollector("bank")("local-0"))
+			c.fail("dc-0", c.addCollector("bank", "dc-0")("local-0"))
 		}},
 		{"a shop has just opened", func(c *reportingChain) {
 			c.later = 0
-			c.fail("dc-0", c.addCollector("bank")("shop-0.edge.local-0"))
+			c.fail("dc-0", c.addCollector("bank", "dc-0")("shop-0.edge.local-0"))
 		}},
-		{"a center can't call one open shop", func(c *reportingChain) { c.fail("dc-0", c.addCollector("bank")("shop-0.edge.local-0")) }},
-		{"another project's only caller fails", func(c *reportingChain) { c.fail("dc-0", c.addCollector("bank")("central-0")) }},
+		{"a center can't call one open shop", func(c *reportingChain) { c.fail("dc-0", c.addCollector("bank", "dc-0")("shop-0.edge.local-0")) }},
+		{"another project's only caller fails", func(c *reportingChain) { c.fail("dc-0", c.addCollector("bank", "dc-0")("central-0")) }},
 		{"an app refuses unknown callers", func(c *reportingChain) { c.fail(centers, severe(received("central-0", "", "NoConnection"))) }},
 		{"an app refuses a few unknown callers", func(c *reportingChain) { c.fail(centers, received("central-0", "", "NoConnection")) }},
-		{"some timeouts", func(c *reportingChain) { c.fail(shops, sent("local-0", "central-0", "Timeout")) }},
+		{"stray timeouts", func(c *reportingChain) { c.fail(shops, stray(sent("local-0", "central-0", "Timeout"))) }},
+		{"stray resets", func(c *reportingChain) { c.fail(shops, stray(sent("local-0", "central-0", "Reset"))) }},
+		{"an outage of timeouts has become usual", func(c *reportingChain) {
+			call := severe(sent("local-0", "central-0", "Timeout"))
+			call.Rate.IsOutage = false
+			c.fail(shops, call)
+		}},
 		{"an outage of timeouts", func(c *reportingChain) { c.fail(shops, severe(sent("local-0", "central-0", "Timeout"))) }},
 		{"a client is denied", func(c *reportingChain) { c.fail(centers, received("central-0", "local-0", "Denied")) }},
 		{"a stranger is denied", func(c *reportingChain) { c.fail(centers, severe(received("central-0", "stranger", "Denied"))) }},
@@ -130,9 +220,85 @@ func TestNamedSeries(t *testing.T) {
 	} {
 		c := newReportingChain(t, 4)
 		test.cause(c)
-		fmt.Fprintln(&out, strings.Join(append([]string{"# " + test.name}, c.namedSeries("(errors|service)")...), "\n"))
+		fmt.Fprintln(&out, strings.Join(append([]string{"# " + test.name}, c.namedSeries("(errors|service|gateway)")...), "\n"))
 	}
 	golden.Check(t, "testdata/namedseries.txt", out.String())
+}
+
+// TestGatewaySeries breaks the gateway of dc-0, which four shops and the other data center call.
+func TestGatewaySeries(t *testing.T) {
+	const shops, gateway = "shop-0 shop-1 shop-2 shop-3", "istio=eastwestgateway"
+	unready := []string{NamedPrefix + `gateway_unready{cluster="dc-0",role="eastwest"} 1`}
+	counts := func(failing, probing int) []string {
+		return []string{
+			fmt.Sprint(NamedPrefix, `gateway_failing_clusters{cluster="dc-0"} `, failing),
+			fmt.Sprint(NamedPrefix, `gateway_probing_clusters{cluster="dc-0"} `, probing),
+		}
+	}
+	breakGateway := func(c *reportingChain) {
+		c.report("dc-0", gateway, removePods)
+		c.probe(shops, "dc-0", intent.ProbeNoConnection)
+	}
+	editRecord := func(c *reportingChain, edit func(*v1.ClusterSpec)) {
+		record := *c.State().Get(fleettest.DataCenterPath(0)).ClusterSpec()
+		edit(&record)
+		c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(0), &record, "tier", "dc"))
+	}
+
+	for name, test := range map[string]struct {
+		cause func(*reportingChain)
+		want  []string
+	}{
+		"all connect":        {func(c *reportingChain) { c.probe(shops, "dc-0", intent.ProbeConnected) }, nil},
+		"it has no pod":      {breakGateway, append(counts(4, 4), unready...)},
+		"its pod is unready": {func(c *reportingChain) { c.report("dc-0", gateway, failPods) }, unready},
+		"it only lacks its Service": {func(c *reportingChain) {
+			c.report("dc-0", gateway, func(w *intent.WorkloadFacts) { w.Service = nil })
+		}, nil},
+		"nobody needs the gateway of a shop": {func(c *reportingChain) { c.report(shops, gateway, removePods) }, nil},
+		"the center is dark":                 {func(c *reportingChain) { breakGateway(c); c.disconnect("dc-0") }, counts(4, 4)},
+		"one shop connects, and one is offline": {func(c *reportingChain) {
+			c.probe(shops, "dc-0", intent.ProbeNoConnection)
+			c.probe("shop-0", "dc-0", intent.ProbeVerified)
+			c.disconnect("shop-1")
+		}, counts(2, 3)},
+		"a service behind it doesn't answer": {func(c *reportingChain) { c.probe(shops, "dc-0", intent.ProbeNoAnswer) }, nil},
+		"no app is deployed behind it": {func(c *reportingChain) {
+			c.editWorkload = func(w *intent.WorkloadFacts) {
+				if !w.Workload.IsGateway {
+					*w = intent.WorkloadFacts{Workload: w.Workload}
+				}
+			}
+			c.fail("dc-0")
+			c.editWorkload = nil
+			c.probe(shops, "dc-0", intent.ProbeNoConnection)
+		}, nil},
+		"the shops report a target that the hub did not assign": {func(c *reportingChain) {
+			c.probe(shops, "shop-0", intent.ProbeNoConnection)
+		}, nil},
+		"the shops report an old address": {func(c *reportingChain) {
+			c.probe(shops, "dc-0", intent.ProbeNoConnection)
+			editRecord(c, func(record *v1.ClusterSpec) {
+				record.Gateways = slices.Clone(record.Gateways)
+				record.Gateways[0].Addresses = []string{"203.0.113.77"}
+			})
+		}, nil},
+		"the center is planned": {func(c *reportingChain) {
+			breakGateway(c)
+			editRecord(c, func(record *v1.ClusterSpec) { record.Planned = true })
+		}, nil},
+		"the center is quarantined": {func(c *reportingChain) {
+			breakGateway(c)
+			change := &rules.QuarantineChange{Cluster: fleettest.DataCenterPath(0)}
+			if err := c.Run(rules.Command{Kind: rules.Quarantine, At: fleettest.Epoch, Quarantine: change}); err != nil {
+				t.Fatal(err)
+			}
+		}, nil},
+	} {
+		c := newReportingChain(t, 4)
+		test.cause(c)
+		expect(t, name, test.want, c.namedSeries("gateway"))
+	}
 }
 
 // TestOutagesAtIngress has records of the data centers' ingress gateways, which have no client.
@@ -143,7 +309,7 @@ func TestOutagesAtIngress(t *testing.T) {
 			Host: "central-0.shop.svc.cluster.local", Port: 8080,
 		}}
 	}
-	outage := []string{namedPrefix + `service_outage{project="retail",service="retail/prod/central-0"} 1`}
+	outage := []string{NamedPrefix + `service_outage{project="retail",service="retail/prod/central-0"} 1`}
 
 	for _, isPlacedAsApp := range []bool{false, true} {
 		c := newReportingChain(t, 1)
@@ -163,6 +329,7 @@ func TestOutagesAtIngress(t *testing.T) {
 			}})
 			client := fleettest.ClientSpec()
 			client.Group, client.App, client.Labels = group, "ingress", map[string]string{"istio": "ingressgateway"}
+			client.ServiceAccount = ""
 			c.put(fleettest.ChainService("local-0")+"/clients/ingress", client)
 		}
 
@@ -211,7 +378,7 @@ func TestLimitsOfNamedSeries(t *testing.T) {
 	expect(t, "the errors of one shop", maxErrorsPerCluster, len(c.namedSeries("errors")))
 
 	c.failEverything(1000)
-	call := c.addCollector("bank")
+	call := c.addCollector("bank", "dc-0")
 	c.fail("dc-0", call("central-0"), call("local-0"))
 	series := c.namedSeries("")
 	count := func(pattern string) int {
@@ -219,7 +386,7 @@ func TestLimitsOfNamedSeries(t *testing.T) {
 	}
 	expect(t, "the errors of the last shop, of its project and of another, and the outages", []int{2, maxErrorsPerProject, 1, 32},
 		[]int{count(`"shop-999"`), count(`errors.*project="retail"`), count(`errors.*project="bank"`), count(`service_outage.* 1`)})
-	expect(t, "whether the rest is counted", true, slices.Contains(series, namedPrefix+`omitted{kind="errors"} 28000`))
+	expect(t, "whether the rest is counted", true, slices.Contains(series, NamedPrefix+`omitted{kind="errors"} 28000`))
 	expect(t, "the next scrape", series, c.namedSeries(""))
 }
 

@@ -220,7 +220,9 @@ type reportingChain struct {
 	connections map[string]*clusters.Connection
 	reports     int
 
-	foreignPolicies []intent.PolicyFacts // fail reports them for every workload
+	foreignPolicies []intent.PolicyFacts        // fail reports them for every workload
+	probes          []intent.ProbeFacts         // fail reports them for every cluster
+	editWorkload    func(*intent.WorkloadFacts) // if it is set, fail calls it for every workload
 }
 
 // settled is a time after which a cluster no longer counts as having just connected.
@@ -279,9 +281,12 @@ func (c *reportingChain) fail(names string, calls ...intent.FailedCallFacts) {
 			k.Workloads = append(k.Workloads, intent.WorkloadFacts{
 				Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{pod}, Service: service, ForeignPolicies: c.foreignPolicies,
 			})
+			if c.editWorkload != nil {
+				c.editWorkload(&k.Workloads[len(k.Workloads)-1])
+			}
 		}
 		c.tracker.RecordFacts(cluster, fmt.Sprint("digest-", c.reports), &intent.ClusterFacts{
-			Kubernetes: k, ReceivesFailedCalls: true, FailedCalls: calls,
+			Kubernetes: k, ReceivesFailedCalls: true, FailedCalls: calls, Probes: c.probes,
 			Meshes: []intent.MeshFacts{{Release: "1.31.0", HasXDSSource: true, TrustDomain: record.TrustDomain, RootNamespace: "istio-system", DNSCapture: true}},
 		})
 	}

@@ -20,10 +20,11 @@ const (
 	severityOutage
 )
 
-// severity classifies a call, whether or not the cluster's health excuses it.
-func (c *failedCall) severity() severity {
+// severity classifies a call, whether or not the cluster's health excuses it. isDown says that no cluster can serve the call.
+func (c *failedCall) severity(isDown bool) severity {
 	isExpected := c.Reason == intent.FailureAudited || c.Reason == intent.FailureInjected
-	if !c.IsPersistent || isExpected {
+	isStrayTimeout := c.Reason == intent.FailureTimeout && !c.Rate.IsRaised && !c.Rate.IsSevere()
+	if !c.IsPersistent || isExpected || isStrayTimeout {
 		return severityNone
 	}
 
@@ -31,7 +32,7 @@ func (c *failedCall) severity() severity {
 	var isOutage, mayBeStranger bool
 	switch c.Reason {
 	case intent.FailureNoEndpoint, intent.FailureNoConnection:
-		isOutage = true
+		isOutage = c.Rate.IsFrequent || isDown
 		mayBeStranger = !c.Rate.IsFrequent
 	case intent.FailureTimeout, intent.FailureReset, intent.FailureOverflow:
 		isOutage = c.Rate.IsSevereOutage() && !c.mayBeProvoked()
@@ -63,13 +64,31 @@ func (c *failedCall) isAtServer() bool { return c.IsIncoming || c.isAtIngress }
 // A ServiceTally counts the clusters in which the calls to each service keep failing.
 type ServiceTally struct {
 	evaluator *Evaluator
-	current   []intent.Path // the clusters whose facts are current
+
+	// Add fills these lists, in path order.
+	current []intent.Path // the clusters whose facts are current
+	offline []intent.Path // the clusters that are expected to be connected, but are not
+	failing []*Report     // the current reports that may have something to count
+
 	services  map[serviceOfProject]*failingService
-	isOnline  map[listKey]bool // many callers share a list of servers
+	servers   map[serversKey]serversState // many callers share a list of servers
+	isCounted map[serversKey]bool         // by countForOwner
+}
+
+type serversKey struct {
+	listKey
+	service intent.Path
+}
+
+// A serversState describes all clusters that a call can reach.
+type serversState struct {
+	areOnline bool // each has been connected for so long that the failures are not due to its absence
+	areDown   bool // each is offline, or has no ready pod
+	lackPods  bool // each is online, and has no ready pod
 }
 
 // A serviceOfProject is a service, as the pods of one project see it. Each project has its own count, so that its records
-// can't page another team.
+// can't page another team about a service that works.
 type serviceOfProject struct{ service, project intent.Path }
 
 type failingService struct {
@@ -83,75 +102,165 @@ type failingSide struct {
 	hasOnlineServer  bool // the serving clusters of an outage are online, so none of them was merely switched off
 }
 
-// NewServiceTally returns an empty tally.
-func (v *Evaluator) NewServiceTally() *ServiceTally {
-	return &ServiceTally{evaluator: v, services: map[serviceOfProject]*failingService{}, isOnline: map[listKey]bool{}}
+func (s *failingSide) add(cluster intent.Path, level severity) {
+	s.failing = insertCluster(s.failing, cluster)
+	if level == severityOutage {
+		s.outages = insertCluster(s.outages, cluster)
+	}
 }
 
-// Add counts a cluster. It must be called for all clusters, in path order.
+// insertCluster adds a cluster to a sorted list, unless it is already there.
+func insertCluster(list []intent.Path, cluster intent.Path) []intent.Path {
+	if i, isListed := slices.BinarySearch(list, cluster); !isListed {
+		return slices.Insert(list, i, cluster)
+	}
+	return list
+}
+
+func hasCluster(sorted []intent.Path, cluster intent.Path) bool {
+	_, isListed := slices.BinarySearch(sorted, cluster)
+	return isListed
+}
+
+// NewServiceTally returns an empty tally.
+func (v *Evaluator) NewServiceTally() *ServiceTally {
+	return &ServiceTally{
+		evaluator: v,
+		services:  map[serviceOfProject]*failingService{},
+		servers:   map[serversKey]serversState{},
+		isCounted: map[serversKey]bool{},
+	}
+}
+
+// Add records a cluster. It must be called for all clusters, in path order.
 func (t *ServiceTally) Add(r *Report) {
+	if !r.disconnectedAt.IsZero() {
+		t.offline = append(t.offline, r.cluster)
+	}
 	if !r.isCurrent {
 		return
 	}
 	t.current = append(t.current, r.cluster)
 	isPersistent := func(c failedCall) bool { return c.IsPersistent }
-	if !slices.ContainsFunc(r.calls, isPersistent) || ReportingOf(t.evaluator.state, r.cluster) == response.ReportingOff {
+	if slices.ContainsFunc(r.calls, isPersistent) || slices.ContainsFunc(r.findings, (*finding).isAboutClientAccount) {
+		t.failing = append(t.failing, r)
+	}
+}
+
+// countCall counts a record of the proxies in a cluster.
+func (t *ServiceTally) countCall(c *failedCall, cluster intent.Path) {
+	if !c.IsPersistent {
+		return
+	}
+	servers := t.stateOfServers(c, cluster)
+	level := c.severity(servers.areDown)
+	if level == severityNone || (c.isToInstance && !servers.areOnline) {
 		return
 	}
 
-	for i := range r.calls {
-		c := &r.calls[i]
-		severity := c.severity()
-		if severity == severityNone {
-			continue
-		}
-		isServerOnline := t.areOnline(c.servers, r.cluster)
-		if c.isToInstance && !isServerOnline {
-			continue
-		}
+	service := t.entry(cmp.Or(c.externalService, c.service), c.reporter.group.Project(), cluster)
+	side := &service.callers
+	if c.isAtServer() {
+		side = &service.servers
+	}
+	side.add(cluster, level)
+	if level == severityOutage && servers.areOnline {
+		side.hasOnlineServer = true
+	}
 
-		side := t.sideOf(c, r.cluster)
-		side.failing = appendOnce(side.failing, r.cluster)
-		if severity == severityOutage {
-			side.outages = appendOnce(side.outages, r.cluster)
-			side.hasOnlineServer = side.hasOnlineServer || isServerOnline
+	if servers.lackPods && c.isUnserved() && !c.isToInstance {
+		t.countForOwner(c, cluster)
+	}
+}
+
+// countForOwner counts an outage in each cluster that serves a call. Those clusters have confirmed it, so it doesn't matter
+// which project has called.
+func (t *ServiceTally) countForOwner(c *failedCall, caller intent.Path) {
+	key := serversKey{keyOf(c.servers), c.service}
+	if t.isCounted[key] {
+		return
+	}
+	t.isCounted[key] = true
+	side := &t.entry(c.service, c.service.Project(), caller).servers
+	for _, server := range c.servers {
+		side.add(server, severityOutage)
+	}
+	side.hasOnlineServer = true
+}
+
+// stateOfServers describes the clusters that can serve a call which cluster has reported.
+func (t *ServiceTally) stateOfServers(c *failedCall, cluster intent.Path) serversState {
+	if len(c.servers) == 0 { // the server has reported the call, or there is none
+		return serversState{areOnline: true, areDown: c.isAtServer() && t.lacksReadyPod(cluster, c.service)}
+	}
+	key := serversKey{keyOf(c.servers), c.service}
+	if _, isKnown := t.servers[key]; !isKnown {
+		lacksPod := func(server intent.Path) bool { return t.lacksReadyPod(server, c.service) }
+		t.servers[key] = serversState{
+			areOnline: t.evaluator.failureLevel(callGrace, c.servers...) == response.LevelError,
+			areDown:   all(c.servers, func(server intent.Path) bool { return hasCluster(t.offline, server) || lacksPod(server) }),
+			lackPods:  all(c.servers, lacksPod),
+		}
+	}
+	servers := t.servers[key]
+	servers.areOnline = servers.areOnline || isLocal(cluster, c.servers)
+	return servers
+}
+
+// lacksReadyPod reports whether a cluster currently reports that no pod of a service is ready, or about to be.
+func (t *ServiceTally) lacksReadyPod(server, service intent.Path) bool {
+	if !hasCluster(t.current, server) {
+		return false
+	}
+	e := t.evaluator.checksOf(server, t.evaluator.state.Facts(server).Facts)
+	return slices.ContainsFunc(e.findings, func(f *finding) bool {
+		isAboutPods := f.check == checkPods || f.check == checkNoPods
+		return isAboutPods && f.isTotal && f.workload.Service != "" && f.concerns(service)
+	})
+}
+
+// isAboutClientAccount reports whether the finding says that a client's pods have the wrong service account.
+func (f *finding) isAboutClientAccount() bool {
+	return f.check == checkServiceAccount && f.level == response.LevelError && f.isAboutApp() && f.workload.Service == ""
+}
+
+// countWrongAccount counts a warning for each service that denies a client because of its service account. The denials
+// themselves can't be counted, because the service sees an unknown caller.
+func (t *ServiceTally) countWrongAccount(f *finding, cluster intent.Path) {
+	st := t.evaluator.state.ForCluster(cluster)
+	for _, client := range slices.Concat(f.intents...) {
+		if client.Kind() == intent.KindClient && isEnforced(st.Get(client.Service()).ServiceSpec()) {
+			t.entry(client.Service(), f.workload.group.Project(), cluster).callers.add(cluster, severityWarning)
 		}
 	}
 }
 
-// areOnline reports whether the servers have been connected for long enough that a failure in caller is not due to their
-// absence.
-func (t *ServiceTally) areOnline(servers []intent.Path, caller intent.Path) bool {
-	if isLocal(caller, servers) {
-		return true
-	}
-	key := keyOf(servers)
-	if _, isKnown := t.isOnline[key]; !isKnown {
-		t.isOnline[key] = t.evaluator.failureLevel(callGrace, servers...) == response.LevelError
-	}
-	return t.isOnline[key]
-}
-
-func (t *ServiceTally) sideOf(c *failedCall, cluster intent.Path) *failingSide {
-	key := serviceOfProject{cmp.Or(c.externalService, c.service), c.reporter.group.Project()}
+// entry returns a project's count for a service that fails in cluster.
+func (t *ServiceTally) entry(service, project, cluster intent.Path) *failingService {
+	key := serviceOfProject{service, project}
 	if t.services[key] == nil {
 		t.services[key] = &failingService{state: t.evaluator.state.ForCluster(cluster)}
 	}
-	if c.isAtServer() {
-		return &t.services[key].servers
-	}
-	return &t.services[key].callers
+	return t.services[key]
 }
 
-func appendOnce(clusters []intent.Path, last intent.Path) []intent.Path {
-	if len(clusters) > 0 && clusters[len(clusters)-1] == last {
-		return clusters
+// count counts the reports. It needs all of them, because a call's severity depends on the clusters that serve it.
+func (t *ServiceTally) count() {
+	for _, r := range t.failing {
+		for _, f := range filter(r.findings, (*finding).isAboutClientAccount) {
+			t.countWrongAccount(f, r.cluster)
+		}
+		if ReportingOf(t.evaluator.state, r.cluster) != response.ReportingOff {
+			for i := range r.calls {
+				t.countCall(&r.calls[i], r.cluster)
+			}
+		}
 	}
-	return append(clusters, last)
 }
 
 // FailingServices returns the services whose calls keep failing: the outages first, and then by name.
 func (t *ServiceTally) FailingServices() []response.FailingService {
+	t.count()
 	if len(t.services) == 0 {
 		return nil
 	}

@@ -403,12 +403,17 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 		kept:       spec.KeptPolicies,
 		tls:        plan.TLSDemandOf(st, service),
 		isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
-		isEnforced: spec.Authorization != v1.AuthorizeOpen && spec.Authorization != v1.AuthorizeAudit,
+		isEnforced: isEnforced(spec),
 		isStrict:   spec.HasSidecar() && spec.EffectiveTLSMode() == v1.TLSIstioMutual && !spec.IsAudited(),
 		isAudited:  spec.IsAudited(),
 
 		hasGlobalName: spec.IsInMesh() && state.ServiceOfHost(st.Host(service)) == "",
 	}
+}
+
+// isEnforced reports whether a service refuses callers that are not its clients.
+func isEnforced(spec *v1.ServiceSpec) bool {
+	return spec.Authorization != v1.AuthorizeOpen && spec.Authorization != v1.AuthorizeAudit
 }
 
 // addCall adds the client's call to calls, unless the call can't use mutual TLS.

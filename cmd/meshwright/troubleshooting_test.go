@@ -45,6 +45,13 @@ var symptoms = []symptom{
 	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "clusters/delivery TestClusterStates"},
 
 	{section: "A service is failing", provokedBy: "test/traffic TestPager"},
+	{section: "A service is failing", row: "The service has no pods, or none is ready.", provokedBy: "test/traffic TestPager"},
+	{section: "A service is failing", row: "The sidecar can't connect to the app, or calls time out or are reset.", provokedBy: "test/traffic TestPager"},
+	{section: "A service is failing", row: "Calls are denied, or the client has the wrong service account.", provokedBy: "clusters/delivery TestNamedSeries"},
+	{section: "A service is failing", row: "Calls match no route, or a policy that Meshwright doesn't manage refuses them.", provokedBy: "clusters/health TestFailedCalls"},
+	{section: "A service is failing", row: "Calls fail in the TLS handshake.", provokedBy: "clusters/health TestFailedCalls"},
+	{section: "A service is failing", row: "Only the callers report failures, and the serving cluster is `Offline` or its gateway fails.", provokedBy: "clusters/delivery TestNamedSeries"},
+	{section: "A gateway is down", provokedBy: "test/traffic TestPager"},
 	{section: "Outages raise no alert", provokedBy: "cmd/meshwright/node TestNamedSeriesRequireRole"},
 
 	{section: "A cluster is `Degraded`", provokedBy: "test/pods TestPods"},

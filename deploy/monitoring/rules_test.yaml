@@ -311,17 +311,162 @@ tests:
         exp_samples:
           - { labels: '{alertname="MeshwrightServiceFailing", alertstate="firing", project="shop", service="shop/prod/till", severity="warning"}', value: 50 }
 
-  - name: one shop is degraded, and then so many that errors are omitted
+  - name: an old fault in a shop hides no new one, and then so many shops are degraded that errors are omitted
     interval: 1m
     input_series:
       - { series: 'meshwright_health_errors{instance="a", cluster="shop-1", project="shop", service="shop/prod/db", check="Pods"}', values: 1x6 stale }
-      - { series: 'meshwright_health_errors{instance="b", cluster="shop-1", project="shop", service="shop/prod/db", check="FailedCalls"}', values: _x9 1x50 }
+      - { series: 'meshwright_health_errors{instance="b", cluster="shop-1", project="shop", service="shop/prod/db", check="Pods"}', values: _x9 1x50 }
+      - { series: 'meshwright_health_errors{instance="b", cluster="shop-1", project="shop", service="shop/prod/till", check="Labels"}', values: _x40 1x19 }
       - { series: 'meshwright_health_errors{instance="b", cluster="shop-2", check="Istiod"}', values: _x30 1x29 }
       - { series: 'meshwright_health_omitted{instance="b", kind="errors"}', values: 0x29 28000x29 }
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertstate="firing", severity="warning"}[1h])
         eval_time: 59m
         exp_samples:
-          - { labels: '{alertname="MeshwrightClusterDegraded", alertstate="firing", cluster="shop-1", project="shop", severity="warning"}', value: 48 }
-          - { labels: '{alertname="MeshwrightClusterDegraded", alertstate="firing", cluster="shop-2", severity="warning"}', value: 20 }
+          - { labels: '{alertname="MeshwrightClusterDegraded", alertstate="firing", cluster="shop-1", project="shop", service="shop/prod/db", check="Pods", severity="warning"}', value: 48 }
+          - { labels: '{alertname="MeshwrightClusterDegraded", alertstate="firing", cluster="shop-1", project="shop", service="shop/prod/till", check="Labels", severity="warning"}', value: 10 }
+          - { labels: '{alertname="MeshwrightClusterDegraded", alertstate="firing", cluster="shop-2", check="Istiod", severity="warning"}', value: 20 }
           - { labels: '{alertname="MeshwrightHealthSeriesOmitted", alertstate="firing", kind="errors", severity="warning"}', value: 20 }
+
+  - name: two projects have stopped rollouts, and only one of two scrapes has the role that names them
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_rollouts_needing_attention{job="with-role", instance="a"}', values: 2x50 }
+      - { series: 'meshwright_health_rollouts_needing_attention{job="with-role", instance="a", project="shop"}', values: 1x50 }
+      - { series: 'meshwright_health_rollouts_needing_attention{job="with-role", instance="b", project="shop"}', values: 1x50 }
+      - { series: 'meshwright_health_rollouts_needing_attention{job="with-role", instance="a", project="bank"}', values: 1x50 }
+      - { series: 'meshwright_rollout_failure_timestamp_seconds{job="with-role", instance="a"}', values: 60x19 1200x30 }
+      - { series: 'meshwright_health_rollout_failure_timestamp_seconds{job="with-role", instance="a", project="shop"}', values: 60x50 }
+      - { series: 'meshwright_health_rollout_failure_timestamp_seconds{job="with-role", instance="a", project="bank"}', values: _x20 1200x30 }
+      - { series: 'meshwright_rollouts_needing_attention{job="without-role", instance="a"}', values: 2x50 }
+      - { series: 'meshwright_rollout_failure_timestamp_seconds{job="without-role", instance="a"}', values: 60x19 1200x30 }
+    promql_expr_test:
+      - expr: count by (alertname, job, project) (ALERTS{alertname=~"MeshwrightRollout.*"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightRolloutPaused", job="with-role", project="shop"}', value: 1 }
+          - { labels: '{alertname="MeshwrightRolloutPaused", job="with-role", project="bank"}', value: 1 }
+          - { labels: '{alertname="MeshwrightRolloutPaused", job="without-role"}', value: 1 }
+          - { labels: '{alertname="MeshwrightRolloutFailed", job="with-role", project="bank"}', value: 1 }
+          - { labels: '{alertname="MeshwrightRolloutFailed", job="without-role"}', value: 1 }
+
+  - name: gateways fail for 30 minutes, with an election during the wait
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_raftstore_ready{instance="a"}', values: 1x60 }
+      - { series: 'meshwright_health_gateway_unready{instance="a", cluster="dc-1", role="ingress"}', values: 1x1 stale }
+      - { series: 'meshwright_health_gateway_unready{instance="b", cluster="dc-1", role="ingress"}', values: _x4 1x25 stale }
+      # Half of the callers, and three.
+      - { series: 'meshwright_health_gateway_failing_clusters{instance="b", cluster="dc-2"}', values: 3x29 stale }
+      - { series: 'meshwright_health_gateway_probing_clusters{instance="b", cluster="dc-2"}', values: 6x29 stale }
+      # Fewer than half.
+      - { series: 'meshwright_health_gateway_failing_clusters{instance="b", cluster="dc-3"}', values: 499x29 stale }
+      - { series: 'meshwright_health_gateway_probing_clusters{instance="b", cluster="dc-3"}', values: 1000x29 stale }
+      # Fewer than three.
+      - { series: 'meshwright_health_gateway_failing_clusters{instance="b", cluster="dc-4"}', values: 2x29 stale }
+      - { series: 'meshwright_health_gateway_probing_clusters{instance="b", cluster="dc-4"}', values: 2x29 stale }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 4m, exp_samples: [] }
+      - expr: count_over_time(ALERTS[1h])
+        eval_time: 59m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightGatewayDown", alertstate="firing", cluster="dc-1", role="ingress", severity="critical"}', value: 33 }
+          - { labels: '{alertname="MeshwrightGatewayUnreachable", alertstate="firing", cluster="dc-2", severity="critical"}', value: 35 }
+    alert_rule_test:
+      - alertname: MeshwrightGatewayUnreachable
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: dc-2 }
+            exp_annotations:
+              summary: 3 clusters cannot connect to the east-west gateway of cluster dc-2.
+              description: Their calls to that cluster fail. Run `meshwright status dc-2` to see whether it is offline.
+              runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-gateway-is-down
+
+  # The next tests list every alert that fires. TestRouting sends those alerts through the documented Alertmanager routing.
+  - name: "nobody is paged: a fleet's upgrade restarts the hub, and then the istiod and the gateways of each cluster"
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_raftstore_ready{instance="a"}', values: 1x4 stale _ 1x113 }
+      - { series: 'meshwright_health_omitted{instance="a", kind="errors"}', values: 0x4 stale _ 0x113 }
+      - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Connected"}', values: 1002x4 stale _ 0 982x112 }
+      - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Disconnected"}', values: 0x4 stale _ 1002 20x112 }
+      - { series: 'meshwright_fleet_disconnected_clusters{instance="a", longer_than="5m"}', values: 0x4 stale _ 0x113 }
+      - { series: 'meshwright_fleet_cluster_states{instance="a", state="Unverified", reason="WaitingForIstiod"}', values: 0x9 20x99 0x10 }
+      - { series: 'meshwright_health_errors{instance="a", cluster="dc-1", check="Istiod"}', values: _x10 1x1 stale }
+      - { series: 'meshwright_health_errors{instance="a", cluster="dc-1", check="Gateway"}', values: _x12 1x2 stale }
+      - { series: 'meshwright_health_gateway_unready{instance="a", cluster="dc-1", role="ingress"}', values: _x12 1x2 stale }
+      - { series: 'meshwright_health_gateway_unready{instance="a", cluster="dc-1", role="eastwest"}', values: _x12 1x2 stale }
+      - { series: 'meshwright_health_gateway_failing_clusters{instance="a", cluster="dc-1"}', values: _x13 980x2 stale }
+      - { series: 'meshwright_health_gateway_probing_clusters{instance="a", cluster="dc-1"}', values: _x13 980x2 stale }
+      - { series: 'meshwright_health_service_outage{instance="a", project="shop", service="shop/prod/db"}', values: _x14 1x3 stale }
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing"}[2h])
+        eval_time: 119m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightClusterUnverified", alertstate="firing", severity="warning"}', value: 1 }
+
+  - name: "nobody is paged: a shop reboots, and its pods need seven minutes to start"
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_raftstore_ready{instance="a"}', values: 1x60 }
+      - { series: 'meshwright_health_omitted{instance="a", kind="errors"}', values: 0x60 }
+      - { series: 'meshwright_health_gateway_failing_clusters{instance="a", cluster="shop-1"}', values: _x10 2x9 stale }
+      - { series: 'meshwright_health_gateway_probing_clusters{instance="a", cluster="shop-1"}', values: _x10 2x9 stale }
+      - { series: 'meshwright_health_gateway_unready{instance="a", cluster="shop-1", role="eastwest"}', values: _x13 1x6 stale }
+      - { series: 'meshwright_health_errors{instance="a", cluster="shop-1", project="shop", service="shop/prod/printer", check="Pods"}', values: _x13 1x6 stale }
+      - { series: 'meshwright_health_service_outage{instance="a", project="shop", service="shop/prod/printer"}', values: _x15 0x7 stale }
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing"}[1h])
+        eval_time: 59m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightGatewayDown", alertstate="firing", cluster="shop-1", role="eastwest", severity="critical"}', value: 1 }
+
+  - name: "nobody is paged: 1,000 shops close for the night, and three data centers keep probing one of them"
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_raftstore_ready{instance="a"}', values: 1x600 }
+      - { series: 'meshwright_health_omitted{instance="a", kind="errors"}', values: 0x600 }
+      - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Connected"}', values: 1003x9 3x590 }
+      - { series: 'meshwright_fleet_clusters{instance="a", connectivity="Disconnected"}', values: 0x9 1000x590 }
+      - { series: 'meshwright_fleet_disconnected_clusters{instance="a", longer_than="5m"}', values: 0x14 1000x585 }
+      - { series: 'meshwright_fleet_disconnected_clusters{instance="a", longer_than="1h"}', values: 0x69 1000x530 }
+      - { series: 'meshwright_health_gateway_failing_clusters{instance="a", cluster="shop-1"}', values: _x11 3x589 }
+      - { series: 'meshwright_health_gateway_probing_clusters{instance="a", cluster="shop-1"}', values: _x11 3x589 }
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing"}[10h])
+        eval_time: 599m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightClusterDisconnected", alertstate="firing", longer_than="1h", severity="warning"}', value: 1 }
+          - { labels: '{alertname="MeshwrightManyClustersDisconnected", alertstate="firing", severity="warning"}', value: 1 }
+          - { labels: '{alertname="MeshwrightGatewayUnreachable", alertstate="firing", cluster="shop-1", severity="critical"}', value: 1 }
+
+  # The series are like those in clusters/delivery/testdata/namedseries.txt.
+  - name: "nobody is paged: the only shop that is online forges failed calls and probes, and the loss of its own gateway"
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_raftstore_ready{instance="a"}', values: 1x60 }
+      - { series: 'meshwright_health_omitted{instance="a", kind="errors"}', values: 0x60 }
+      - { series: 'meshwright_health_errors{instance="a", cluster="shop-1", project="shop", service="shop/prod/db", check="FailedCalls"}', values: 1x60 }
+      - { series: 'meshwright_health_service_outage{instance="a", project="shop", service="shop/prod/db"}', values: 0x60 }
+      - { series: 'meshwright_health_gateway_failing_clusters{instance="a", cluster="dc-1"}', values: 1x60 }
+      - { series: 'meshwright_health_gateway_probing_clusters{instance="a", cluster="dc-1"}', values: 1x60 }
+      - { series: 'meshwright_health_gateway_unready{instance="a", cluster="shop-1", role="ingress"}', values: 1x60 }
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing"}[1h])
+        eval_time: 59m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightClusterDegraded", alertstate="firing", cluster="shop-1", project="shop", service="shop/prod/db", check="FailedCalls", severity="warning"}', value: 1 }
+          - { labels: '{alertname="MeshwrightServiceFailing", alertstate="firing", project="shop", service="shop/prod/db", severity="warning"}', value: 1 }
+          - { labels: '{alertname="MeshwrightGatewayDown", alertstate="firing", cluster="shop-1", role="ingress", severity="critical"}', value: 1 }
+
+  - name: "nobody is paged: a service of the group staging has an outage"
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_raftstore_ready{instance="a"}', values: 1x60 }
+      - { series: 'meshwright_health_omitted{instance="a", kind="errors"}', values: 0x60 }
+      - { series: 'meshwright_health_service_outage{instance="a", project="shop", service="shop/staging/db"}', values: 1x60 }
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing"}[1h])
+        eval_time: 59m
+        exp_samples:
+          - { labels: '{alertname="MeshwrightServiceOutage", alertstate="firing", project="shop", service="shop/staging/db", severity="critical"}', value: 1 }

@@ -1808,7 +1808,7 @@ FailingService:
       description: Project/group/service; the name of an external service starts with its kind.
     project:
       type: string
-      description: The project that has reported the failures, which may be a client's.
+      description: The project whose pods fail to make or serve the calls, which may be a client's.
     outage:
       type: boolean
       description: Whether calls have an outage in at least half of the callers' or the servers' clusters, which is worth a page.

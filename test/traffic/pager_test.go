@@ -1,15 +1,20 @@
 package traffic
 
 import (
+	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
+	"net/http/httptest"
 	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -17,97 +22,236 @@ import (
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
-// TestPager breaks a data center that two shops call, and reads the alerts of a real Prometheus.
+const pagerDocuments = `
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  namespace: ${NS}
+  apps:
+    site: {labels: {app: site}}
+    db: {labels: {app: db}}
+    stock: {labels: {app: stock}}
+    loyalty: {labels: {app: loyalty}}
+    till: {labels: {app: till}}
+  placements:
+  - {apps: [site, db, stock, loyalty], clusters: [dc-1]}
+  - {apps: [till], clusters: [shop-1, shop-2, shop-3]}
+---
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: bank}
+spec:
+  namespace: ${NS}-bank
+  apps:
+    teller: {labels: {app: teller}}
+  placements:
+  - {apps: [teller], clusters: [shop-1]}
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: site, project: shop, group: prod}
+spec: {port: 80, targetPort: 7000, protocol: HTTP, expose: {hosts: [site.example]}}
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: db, project: shop, group: prod}
+spec: {port: 80, targetPort: 7000, protocol: HTTP, clients: [{name: till}]}
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: stock, project: shop, group: prod}
+spec: {port: 80, targetPort: 7000, protocol: TCP, clients: [{name: till}]}
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: loyalty, project: shop, group: prod}
+spec:
+  port: 80
+  targetPort: 7000
+  protocol: HTTP
+  clients:
+  - {name: teller, project: bank, group: prod}
+`
+
+// TestPager breaks a data center that three shops call, and checks whom the documented routing pages.
 func TestPager(t *testing.T) {
 	t.Parallel()
 	m := mesh.NewWithFacts(t)
-	dc := m.AddCluster(t, mesh.ClusterConfig{Name: "dc", ReportsFailedCalls: true})
-	dc.Gateway(t, "ingress")
+	dc := m.AddCluster(t, mesh.ClusterConfig{Name: "dc-1", ReportsFailedCalls: true})
+	ingress := dc.Gateway(t, "ingress")
 	pods := map[string]*mesh.Pod{}
-	for app, protocol := range map[string]string{"site": "http", "db": "tcp", "stock": "http"} {
+	for app, protocol := range map[string]string{"site": "http", "db": "http", "stock": "tcp", "loyalty": "http"} {
 		dc.Service(t, app, servicePort(protocol, 80, 7000))
 		pods[app] = dc.Pod(t, mesh.PodConfig{App: app, Ports: []int{7000}})
 	}
 	var tills []*mesh.Pod
-	for _, name := range []string{"shop-1", "shop-2"} {
+	for _, name := range []string{"shop-1", "shop-2", "shop-3"} {
 		tills = append(tills, m.AddCluster(t, mesh.ClusterConfig{Name: name, ReportsFailedCalls: true}).Pod(t, mesh.PodConfig{App: "till"}))
 	}
-	const port = "port: 80, targetPort: 7000, "
-	m.Apply(t, groupDoc("", "site dc", "db dc", "stock dc", "till shop-1 shop-2")+
-		serviceDoc("site", "site", port+"protocol: HTTP, expose: {hosts: [site.example]}")+
-		serviceDoc("db", "db", port+"protocol: TCP")+clientDoc("db", "till")+
-		serviceDoc("stock", "stock", port+"protocol: HTTP")+clientDoc("stock", "till"))
+	teller := tills[0].Cluster.Pod(t, mesh.PodConfig{App: "teller", Namespace: mesh.Expand(t, "${NS}-bank")})
+	m.Apply(t, pagerDocuments)
 	m.AddName(t, "site.example", dc.IngressIP)
 
-	call := func(from *mesh.Pod, url string) {
-		from.Expect(t, http.StatusOK, "GET", mesh.Expand(t, url))
-		keepCalling(t, from, "GET", url)
-	}
-	call(dc.Pod(t, mesh.PodConfig{App: "browser", NoSidecar: true}), "http://site.example")
+	keepCallingImpatiently(t, dc.Pod(t, mesh.PodConfig{App: "browser", NoSidecar: true}), "http://site.example")
+	keepCallingImpatiently(t, teller, "http://loyalty.${NS}.mesh.internal")
 	for _, till := range tills {
-		call(till, "http://db.${NS}.mesh.internal")
-		call(till, "http://stock.${NS}.mesh.internal")
+		keepCallingImpatiently(t, till, "http://db.${NS}.mesh.internal")
+		keepCallingImpatiently(t, till, "http://stock.${NS}.mesh.internal")
 	}
-	expectAlerts := startPager(t, m)
-	outage := func(service string) string {
-		return "map[alertname:MeshwrightServiceOutage job:meshwright project:${NS} service:${NS}/prod/" + service + " severity:critical]"
-	}
+	pager := startPager(t, m)
 
-	pods["site"].Run(t, "iptables -I INPUT "+notListening)
+	t.Log("stock refuses one connection a minute, db refuses all, and loyalty, which only the bank calls, has no pods")
+	pods["stock"].Run(t, "iptables -I INPUT --protocol tcp --syn --match limit --limit 1/minute --limit-burst 1 --dport 7000 -j REJECT --reject-with tcp-reset")
 	pods["db"].Run(t, "iptables -I INPUT "+notListening)
-	expectAlerts("map[alertname:MeshwrightClusterDegraded cluster:dc job:meshwright project:${NS} severity:warning]", outage("db"), outage("site"))
-	wait.ForText(t, detectionLimit, mesh.Expand(t, `"cluster":"dc","project":"${NS}","service":"${NS}/prod/db","check":"FailedCalls"`), m.Hub.Logs)
-
-	dc.Disconnect(t)
-	dc.CutLink(t)
-	for _, till := range tills { // a sidecar reports no call that the app has given up
-		patient := till.Client()
-		patient.Timeout = time.Minute
-		url := mesh.Expand(t, "http://stock.${NS}.mesh.internal")
-		go func() {
-			for tick := time.Tick(5 * time.Second); t.Context().Err() == nil; <-tick {
-				go mesh.Call(patient, "GET", url)
-			}
-		}()
-	}
-	expectAlerts(outage("db"), outage("stock"))
-	if status := m.Hub.Run(t, "", "status"); !regexp.MustCompile(`/prod/stock +Outage +\S+ +2 of 2 +- +meshwright doctor shop-1\n`).MatchString(status) {
+	pods["loyalty"].Delete(t)
+	pager.expect(t, "shop-pager", "ServiceOutage shop/prod/db, ServiceOutage shop/prod/loyalty")
+	pager.expect(t, "bank-pager", "ServiceOutage shop/prod/loyalty")
+	pager.expectMention(t, "shop-chat", "ServiceFailing shop/prod/stock")
+	pager.expectNoMention(t, "shop-pager", "stock")
+	pager.expectNoMention(t, "platform-pager", "")
+	wait.ForText(t, detectionLimit, `"cluster":"dc-1","project":"shop","service":"shop/prod/db","check":"FailedCalls"`, m.Hub.Logs)
+	owner := regexp.MustCompile(`shop/prod/loyalty +Outage +shop +- +1 of 1 +meshwright doctor dc-1\n`)
+	if status := m.Hub.Run(t, "", "status"); !owner.MatchString(status) {
 		t.Errorf("the status is:\n%s", status)
 	}
+
+	t.Log("the ingress gateway has no pod")
+	ingress.Delete(t)
+	pager.expect(t, "platform-pager", "GatewayDown dc-1 ingress")
+
+	t.Log("the data center is dark")
+	reconnect := dc.Disconnect(t)
+	dc.CutLink(t)
+	pager.expect(t, "platform-pager", "GatewayUnreachable dc-1")
+	dc.RestoreLink(t)
+	reconnect()
+	pager.expect(t, "platform-pager", "GatewayDown dc-1 ingress")
+
+	t.Log("the east-west gateway is gone too")
+	dc.Gateway(t, "eastwest").Delete(t)
+	pager.expect(t, "platform-pager", "GatewayDown dc-1 eastwest, GatewayDown dc-1 ingress", "GatewayUnreachable dc-1")
+	pager.expectNoMention(t, "shop-pager", "Gateway")
 }
 
-// startPager starts Prometheus with the hub's rules, in which seconds replace the minutes of the group meshwright-health. The
-// returned function waits until exactly the given alerts of that group fire.
-func startPager(t *testing.T, m *mesh.Mesh) (expect func(labels ...string)) {
-	dir, addr := t.TempDir(), process.FreeAddr(t)
-	group := regexp.MustCompile(`(?m)^  - name: meshwright-health\n(    .*\n)+`).FindString(testfile.Read(t, repository.Path(t, "deploy/monitoring/rules.yaml")))
+// keepCallingImpatiently waits until a call works, and then repeats it each second. Like a till, it gives up after 3 seconds.
+func keepCallingImpatiently(t *testing.T, from *mesh.Pod, url string) {
+	url = mesh.Expand(t, url)
+	from.Expect(t, http.StatusOK, "GET", url)
+	client := from.Client()
+	client.Timeout = 3 * time.Second
+	var calls sync.WaitGroup
+	t.Cleanup(calls.Wait)
+	calls.Go(func() {
+		for tick := time.Tick(time.Second); t.Context().Err() == nil; <-tick {
+			mesh.Call(client, "GET", url)
+		}
+	})
+}
+
+// A pager receives the notifications of all of an Alertmanager's receivers.
+type pager struct {
+	mesh *mesh.Mesh
+
+	mu      sync.Mutex
+	open    map[string]map[string]string // the firing alerts of the latest notification, by receiver and group
+	history map[string]string            // all notifications, by receiver
+}
+
+// startPager starts Prometheus with the hub's rules, in which seconds replace the minutes of the group meshwright-health, and
+// Alertmanager with the documented routing.
+func startPager(t *testing.T, m *mesh.Mesh) *pager {
+	p := &pager{mesh: m, open: map[string]map[string]string{}, history: map[string]string{}}
+	webhook := httptest.NewServer(p)
+	t.Cleanup(webhook.Close)
+	dir, alertmanager := t.TempDir(), process.FreeAddr(t)
+
+	routing := doctest.Blocks(t, "docs/tasks/monitoring.md")[0].Content()
+	routing = strings.Replace(routing, "route:\n", "route:\n  group_wait: 1s\n  group_interval: 1s\n", 1) + "\nreceivers:\n"
+	for _, name := range []string{"platform-chat", "platform-pager", "shop-chat", "shop-pager", "bank-pager"} {
+		routing += fmt.Sprintf("- {name: %s, webhook_configs: [{url: %q}]}\n", name, webhook.URL)
+	}
+	process.Start(t, exec.Command("prometheus-alertmanager", "--config.file="+testfile.Write(t, dir+"/alertmanager.yaml", routing),
+		"--storage.path="+dir+"/alerts", "--web.listen-address="+alertmanager, "--cluster.listen-address="))
+
+	rules := testfile.Read(t, repository.Path(t, "deploy/monitoring/rules.yaml"))
+	group := regexp.MustCompile(`(?m)^  - name: meshwright-health\n(    .*\n)+`).FindString(rules)
 	group = strings.ReplaceAll(group, ":30s]", ":500ms]")
 	testfile.Write(t, dir+"/rules.yaml", "groups:\n"+regexp.MustCompile(`(\d)m\b`).ReplaceAllString(group, "${1}s"))
 	faster := strings.NewReplacer("15s", "2s", "127.0.0.1:9018", strings.TrimPrefix(m.Hub.URL(), "http://"))
-	config := testfile.Write(t, dir+"/prometheus.yaml", faster.Replace(testfile.Read(t, repository.Path(t, "deploy/monitoring/prometheus.yaml"))))
-	process.Start(t, exec.Command("prometheus", "--config.file="+config, "--storage.tsdb.path="+dir+"/data", "--web.listen-address="+addr))
+	config := faster.Replace(testfile.Read(t, repository.Path(t, "deploy/monitoring/prometheus.yaml")))
+	config += fmt.Sprintf("alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}\n", alertmanager)
+	process.Start(t, exec.Command("prometheus", "--config.file="+testfile.Write(t, dir+"/prometheus.yaml", config),
+		"--storage.tsdb.path="+dir+"/data", "--web.listen-address="+process.FreeAddr(t)))
+	return p
+}
 
-	return func(want ...string) {
-		t.Helper()
-		start := time.Now()
-		wait.Every(t, time.Second, detectionLimit, "the alerts", func() error {
-			var answer struct {
-				Data struct {
-					Alerts []struct{ Labels map[string]string }
-				}
-			}
-			if err := process.GetJSON("http://"+addr+"/api/v1/alerts", &answer); err != nil {
-				return err
-			}
-			var got []string
-			for _, alert := range answer.Data.Alerts {
-				got = append(got, fmt.Sprint(alert.Labels))
-			}
-			if slices.Sort(got); fmt.Sprint(got) != mesh.Expand(t, fmt.Sprint(want)) {
-				return fmt.Errorf("they are %q, and the status is:\n%s", got, m.Hub.Run(t, "", "status"))
-			}
-			return nil
-		})
-		t.Logf("the alerts fired after %s", time.Since(start).Round(time.Second))
+// ServeHTTP receives a notification. See https://prometheus.io/docs/alerting/latest/configuration/#webhook_config.
+func (p *pager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var notification struct {
+		Receiver, GroupKey string
+		Alerts             []struct {
+			Status string
+			Labels struct{ Alertname, Service, Cluster, Role string }
+		}
+	}
+	if err := json.NewDecoder(r.Body).Decode(&notification); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	var firing []string
+	for _, alert := range notification.Alerts {
+		if l := alert.Labels; alert.Status == "firing" {
+			words := []string{strings.TrimPrefix(l.Alertname, "Meshwright"), l.Service, l.Cluster, l.Role}
+			firing = append(firing, strings.Join(slices.DeleteFunc(words, func(word string) bool { return word == "" }), " "))
+		}
+	}
+	slices.Sort(firing)
+	text := strings.Join(firing, ", ")
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.open[notification.Receiver] == nil {
+		p.open[notification.Receiver] = map[string]string{}
+	}
+	p.history[notification.Receiver] += text + "\n"
+	p.open[notification.Receiver][notification.GroupKey] = text
+	if text == "" {
+		delete(p.open[notification.Receiver], notification.GroupKey)
+	}
+}
+
+// expect waits until a receiver has exactly the given open notifications.
+func (p *pager) expect(t *testing.T, receiver string, want ...string) {
+	t.Helper()
+	start := time.Now()
+	wait.Every(t, time.Second, detectionLimit, "the notifications of "+receiver, func() error {
+		p.mu.Lock()
+		got := slices.Sorted(maps.Values(p.open[receiver]))
+		p.mu.Unlock()
+		if !slices.Equal(got, want) {
+			return fmt.Errorf("they are %q, want %q; the status is:\n%s", got, want, p.mesh.Hub.Run(t, "", "status"))
+		}
+		return nil
+	})
+	t.Logf("%s has %q after %s", receiver, want, time.Since(start).Round(time.Second))
+}
+
+func (p *pager) historyOf(receiver string) string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.history[receiver]
+}
+
+func (p *pager) expectMention(t *testing.T, receiver, text string) {
+	t.Helper()
+	wait.ForText(t, detectionLimit, text, func() string { return p.historyOf(receiver) })
+}
+
+// expectNoMention checks that no notification of a receiver has contained text so far.
+func (p *pager) expectNoMention(t *testing.T, receiver, text string) {
+	t.Helper()
+	if history := p.historyOf(receiver); history != "" && strings.Contains(history, text) {
+		t.Errorf("%s has received:\n%s", receiver, history)
 	}
 }

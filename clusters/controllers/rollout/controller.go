@@ -62,7 +62,9 @@ type Controller struct {
 // NewController returns a Controller. It does nothing until Run is called.
 func NewController(config Config) (*Controller, error) {
 	c := &Controller{config: config}
-	registerGauges(config.Registerer, config.Store)
+	if config.Registerer != nil {
+		config.Registerer.MustRegister(gauges{config.Store})
+	}
 	var err error
 	c.prometheus, err = newPrometheus(config.PrometheusURL)
 	return c, err

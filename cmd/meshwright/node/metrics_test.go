@@ -62,7 +62,9 @@ func TestMetrics(t *testing.T) {
 		t.Errorf("GET /metrics: %d\n%s", status, page)
 	}
 	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/tasks/monitoring.md",
-		"meshwright_health_errors", "meshwright_health_problems", "meshwright_health_service_outage", "meshwright_health_service_failing_ratio")
+		"meshwright_health_errors", "meshwright_health_problems", "meshwright_health_service_outage", "meshwright_health_service_failing_ratio",
+		"meshwright_health_gateway_unready", "meshwright_health_gateway_probing_clusters", "meshwright_health_gateway_failing_clusters",
+		"meshwright_health_rollouts_needing_attention", "meshwright_health_rollout_failure_timestamp_seconds")
 }
 
 // TestMonitoringFiles checks the hub's alerts and dashboard.

@@ -76,7 +76,7 @@ groups:
           summary: "{{ $value }} orchestrators have not been notified that {{ $labels.instance }} is ready."
           description: "The node keeps retrying. Generation and delivery are not affected."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-orchestrator-has-not-received-a-nodes-event
-  # What is broken, by name. Three rules wait by counting the half minutes in which the fault was seen, because `for` would
+  # What is broken, by name. These rules wait by counting the half minutes in which the fault was seen, because `for` would
   # start over after each election or missed scrape. Each window is the wait plus keep_firing_for, so that the count outlasts
   # any gap that the alert does.
   - name: meshwright-health
@@ -89,7 +89,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Calls to {{ $labels.service }} are failing in at least half of the clusters that make or serve them."
-          description: "Run `meshwright status` to see the service's clusters, and `meshwright doctor` for one of them to see the cause."
+          description: "Find {{ $labels.service }} in the output of `meshwright status`, and run the `meshwright doctor` command in its row."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-service-is-failing
       - alert: MeshwrightServiceFailing
         expr: |
@@ -99,16 +99,40 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Some calls to {{ $labels.service }} keep failing."
-          description: "Run `meshwright status` to see the service's clusters, and `meshwright doctor` for one of them to see the cause."
+          description: "Find {{ $labels.service }} in the output of `meshwright status`, and run the `meshwright doctor` command in its row."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-service-is-failing
+      - alert: MeshwrightGatewayDown
+        expr: |
+          max without (instance, pod) (meshwright_health_gateway_unready)
+            and count_over_time(max without (instance, pod) (meshwright_health_gateway_unready)[15m:30s]) > 10
+        keep_firing_for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "The {{ $labels.role }} gateway of cluster {{ $labels.cluster }} has no ready pod."
+          description: "All calls through the gateway fail. Run `meshwright doctor {{ $labels.cluster }}` to see how to fix it."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-gateway-is-down
+      - alert: MeshwrightGatewayUnreachable
+        # One or two callers may be stolen, or may have a fault of their own.
+        expr: |
+          max without (instance, pod) (
+            (meshwright_health_gateway_failing_clusters >= 3) >= meshwright_health_gateway_probing_clusters / 2
+          ) and count_over_time(max without (instance, pod) (
+            (meshwright_health_gateway_failing_clusters >= 3) >= meshwright_health_gateway_probing_clusters / 2
+          )[15m:30s]) > 10
+        keep_firing_for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} clusters cannot connect to the east-west gateway of cluster {{ $labels.cluster }}."
+          description: "Their calls to that cluster fail. Run `meshwright status {{ $labels.cluster }}` to see whether it is offline."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-gateway-is-down
       - alert: MeshwrightClusterDegraded
         expr: |
-          max without (instance, pod, service, check) (meshwright_health_errors)
-            and count_over_time(max without (instance, pod, service, check) (meshwright_health_errors)[20m:30s]) > 20
+          max without (instance, pod) (meshwright_health_errors)
+            and count_over_time(max without (instance, pod) (meshwright_health_errors)[20m:30s]) > 20
         keep_firing_for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "Cluster {{ $labels.cluster }} has calls that fail or bypass a policy, or has a second agent."
+          summary: "Cluster {{ $labels.cluster }} fails the check {{ $labels.check }}{{ with $labels.service }} for {{ . }}{{ end }}."
           description: "Run `meshwright doctor {{ $labels.cluster }}` to see the causes and how to fix them."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
       - alert: MeshwrightHealthSeriesOmitted
@@ -219,17 +243,22 @@ groups:
           description: "These clusters keep an older configuration and receive no changes, including revocations. After a restore or a recovery, repeat the lost writes or run `meshwright cluster resume`."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#an-agent-has-paused-updates
       - alert: MeshwrightRolloutPaused
-        expr: max without (instance, pod) (meshwright_rollouts_needing_attention) > 0
+        # Only a scrape with a role has the series that name the project.
+        expr: |
+          max without (instance, pod) (meshwright_health_rollouts_needing_attention) > 0
+            or ignoring (project) max without (instance, pod) (meshwright_rollouts_needing_attention) > 0
         labels: { severity: critical }
         annotations:
-          summary: "The hub has paused {{ $value }} rollouts."
+          summary: "The hub has paused {{ $value }} rollouts{{ with $labels.project }} of project {{ . }}{{ end }}."
           description: "Calls may keep failing until someone aborts the rollout. Run `meshwright status` to see the reason."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-rollout-has-paused-itself
       - alert: MeshwrightRolloutFailed
-        expr: time() - max without (instance, pod) (meshwright_rollout_failure_timestamp_seconds > 0) < 1800
+        expr: |
+          time() - max without (instance, pod) (meshwright_health_rollout_failure_timestamp_seconds) < 1800
+            or ignoring (project) time() - max without (instance, pod) (meshwright_rollout_failure_timestamp_seconds > 0) < 1800
         labels: { severity: warning }
         annotations:
-          summary: "A rollout failed {{ $value | humanizeDuration }} ago, and the hub has reverted its change."
+          summary: "A rollout{{ with $labels.project }} of project {{ . }}{{ end }} failed {{ $value | humanizeDuration }} ago, and the hub has reverted its change."
           description: "Your files may still contain the change. Run `meshwright rollout list` to find the rollout."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-rollout-was-rolled-back
       - alert: MeshwrightIntentProblem
