@@ -90,6 +90,7 @@ func TestWrongGuesses(t *testing.T) {
 	for _, c := range []struct{ kind, first, second string }{
 		{"Service", "expose: {host: a.example}", "expose: {hosts: [a.example]}"},
 		{"Service", "expose: {tls: {secretName: a, httpsRedirect: true}}", "expose: {tls: {credentialName: a}, httpsRedirect: true}"},
+		{"Service", "keptPolicies: [{name: a, action: DENY, kind: AuthorizationPolicy}]", "keptPolicies: [{name: a, action: DENY}]"},
 		{"Service", "expose: {path: /api}", "expose: {pathPrefix: /api}"},
 		{"Service", "ports: [{port: 81}]", ""},
 		{"Service", "ports: []", ""},

@@ -153,7 +153,9 @@ func findFields(t reflect.Type, parent, names []string) (found []suggestion) {
 	case reflect.Struct:
 		fields := FieldsOf(t)
 		for _, name := range slices.Sorted(maps.Keys(fields)) {
-			if name == "emco" || name == "state" { // people don't write them
+			isUnwritten := name == "emco" || name == "state"
+			isHeader := len(parent) == 0 && (name == "kind" || name == "apiVersion") // a document that was parsed has them already
+			if isUnwritten || isHeader {
 				continue
 			}
 			at := append(slices.Clone(parent), name)
