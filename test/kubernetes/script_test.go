@@ -272,9 +272,15 @@ func TestScriptAddsAmbientMode(t *testing.T) {
 	c.runScript(t, 0, "Skipping daemonset.apps/istio-cni-node")
 	c.checkOutput(t, listReleases, "agent:2 istio-base:2 istiod:2 ztunnel:1")
 
+	const memory = "kubectl -n istio-system get daemonset %s -o 'jsonpath={.spec.template.spec.containers[0].resources.requests.memory}'"
+	c.checkOutput(t, fmt.Sprintf(memory, "ztunnel"), "64Mi")
+
+	c.Exec(t, "mkdir values && echo 'resources: {requests: {memory: 1Gi}}' > values/ztunnel.yaml && export VALUES=$PWD/values")
 	c.Exec(t, "helm uninstall cni -n kube-system && kubectl delete customresourcedefinition gateways.gateway.networking.k8s.io")
 	c.runScript(t, 0, "Waypoints need the Gateway API CRDs")
 	c.checkOutput(t, listReleases, "agent:3 istio-base:3 istio-cni:1 istiod:3 ztunnel:2")
+	c.checkOutput(t, fmt.Sprintf(memory, "ztunnel"), "1Gi")
+	c.checkOutput(t, fmt.Sprintf(memory, "istio-cni-node"), "100Mi")
 	variables := func(workload, names string) string {
 		return "kubectl -n istio-system set env --list " + workload + " | grep -E '^(" + names + ")=' | sort | xargs"
 	}

@@ -229,7 +229,8 @@ fi
 kubectl --namespace istio-system wait secret/cacerts --for='jsonpath={.data.ca-cert\.pem}' --timeout="${timeout}s" >/dev/null ||
   give_up istio-system agent "The agent did not receive the mesh CA."
 
-# install_daemon NAME SELECTOR installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.
+# install_daemon NAME SELECTOR [VALUES] installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.
+# VALUES is a line of YAML for this chart alone.
 install_daemon() {
   own=$(find_release istio-system "$1" $own_label)
   existing=$(kubectl get daemonsets --all-namespaces --selector "$2" --output name)
@@ -237,9 +238,8 @@ install_daemon() {
     echo "Skipping $existing, which this script did not install." >&2
     return
   fi
-  install_release istio-system "$1" "$charts/$1" ${ISTIO_OPTIONS:-} \
-    --set-string "meshConfig.trustDomain=depot.example" \
-    <<'EOF'
+  values=$(
+    cat <<'EOF'
 env:
   ISTIO_MULTIROOT_MESH: "true"
   PILOT_SKIP_VALIDATE_TRUST_DOMAIN: "true"
@@ -262,6 +262,13 @@ pilot:
   env:
     ISTIO_DUAL_STACK: "true"
 revision: canary
+EOF
+  )
+  install_release istio-system "$1" "$charts/$1" ${ISTIO_OPTIONS:-} \
+    --set-string "meshConfig.trustDomain=depot.example" \
+    <<EOF
+$values
+${3:-}
 EOF
   for daemon in $(kubectl --namespace istio-system get daemonsets --selector "$2" --output 'jsonpath={.items[*].metadata.name}'); do
     await_pods istio-system "$daemon" daemonset

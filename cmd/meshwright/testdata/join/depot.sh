@@ -224,7 +224,8 @@ if [ -n "$other_istio" ]; then
   exit
 fi
 
-# install_daemon NAME SELECTOR installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.
+# install_daemon NAME SELECTOR [VALUES] installs a chart with a DaemonSet, unless another installation already runs that DaemonSet.
+# VALUES is a line of YAML for this chart alone.
 install_daemon() {
   own=$(find_release istio-system "$1" $own_label)
   existing=$(kubectl get daemonsets --all-namespaces --selector "$2" --output name)
@@ -232,9 +233,8 @@ install_daemon() {
     echo "Skipping $existing, which this script did not install." >&2
     return
   fi
-  install_release istio-system "$1" "$charts/$1" ${ISTIO_OPTIONS:-} \
-    --set-string "meshConfig.trustDomain=depot.example" \
-    <<'EOF'
+  values=$(
+    cat <<'EOF'
 env:
   ISTIO_MULTIROOT_MESH: "true"
   PILOT_SKIP_VALIDATE_TRUST_DOMAIN: "true"
@@ -257,6 +257,13 @@ meshConfig:
 pilot:
   env:
     ISTIO_DUAL_STACK: "true"
+EOF
+  )
+  install_release istio-system "$1" "$charts/$1" ${ISTIO_OPTIONS:-} \
+    --set-string "meshConfig.trustDomain=depot.example" \
+    <<EOF
+$values
+${3:-}
 EOF
   for daemon in $(kubectl --namespace istio-system get daemonsets --selector "$2" --output 'jsonpath={.items[*].metadata.name}'); do
     await_pods istio-system "$daemon" daemonset
