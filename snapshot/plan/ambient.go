@@ -178,33 +178,36 @@ func RemoteCallRejection(st *state.State, svc, cluster *intent.Object, clientPla
 }
 
 // AddedAmbientRejections returns the clusters on which ambient mode prevents caller's calls in next but not in
-// old, each with the reason. caller is a client or an external service.
-func AddedAmbientRejections(old, next *state.State, caller intent.Path) map[intent.Path]string {
-	reasons := ambientRejections(next, caller)
-	for cluster := range ambientRejections(old, caller) {
-		delete(reasons, cluster)
-	}
-	return reasons
+// old. caller is a client or an external service.
+func AddedAmbientRejections(old, next *state.State, caller intent.Path) []intent.Path {
+	before := ambientRejections(old, caller)
+	return slices.DeleteFunc(ambientRejections(next, caller), func(cluster intent.Path) bool {
+		_, wasRejected := slices.BinarySearch(before, cluster)
+		return wasRejected
+	})
 }
 
-func ambientRejections(st *state.State, path intent.Path) map[intent.Path]string {
+// ambientRejections returns clusters in path order.
+func ambientRejections(st *state.State, path intent.Path) (clusters []intent.Path) {
 	caller := st.Get(path)
 	if caller == nil {
 		return nil
 	}
-	reasons := map[intent.Path]string{}
 	if caller.Kind() == intent.KindExternalService {
 		for _, cluster := range st.RecordsOf(st.ExternalServiceClusters(caller)) {
-			reasons[cluster.Path] = ExternalCallRejection(st, caller, cluster)
+			if ExternalCallRejection(st, caller, cluster) != "" {
+				clusters = append(clusters, cluster.Path)
+			}
 		}
-	} else {
-		svc := st.Get(path.Service())
-		for _, cluster := range st.RecordsOf(st.ClientClusters(caller)) {
-			reasons[cluster.Path] = RemoteCallRejection(st, svc, cluster, ClientPlane(st, caller, cluster))
+		return clusters
+	}
+	svc := st.Get(path.Service())
+	for _, cluster := range st.RecordsOf(st.ClientClusters(caller)) {
+		if RemoteCallRejection(st, svc, cluster, ClientPlane(st, caller, cluster)) != "" {
+			clusters = append(clusters, cluster.Path)
 		}
 	}
-	maps.DeleteFunc(reasons, func(_ intent.Path, reason string) bool { return reason == "" })
-	return reasons
+	return clusters
 }
 
 // planeOf returns the data plane of a client on this cluster.

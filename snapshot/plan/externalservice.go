@@ -185,22 +185,30 @@ func CredentialRejection(st *state.State, unit *intent.Object) string {
 }
 
 // ExternalCallRejection returns the reason why ambient mode prevents calls to an external service from cluster,
-// or "". All external services for a host in one namespace share a ServiceEntry, so a single ambient app blocks
-// them all.
+// or "".
 func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string {
+	if other := AmbientExternalService(st, unit, cluster); other != nil {
+		return "ambient mode does not support tls or egressGateway for an external service, so app " + other.ExternalServiceSpec().App +
+			" needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"
+	}
+	return ""
+}
+
+// AmbientExternalService returns an external service for the host of unit that needs a sidecar, but whose app is ambient on cluster,
+// or nil. All external services for a host in one namespace share a ServiceEntry, so a single ambient app blocks them all.
+func AmbientExternalService(st *state.State, unit, cluster *intent.Object) *intent.Object {
 	if !st.MayUseAmbient() {
-		return ""
+		return nil
 	}
 	for other := range st.ExternalServicesWithSameHost(unit) {
 		spec := other.ExternalServiceSpec()
 		isDelivered := Concerns(st, other, cluster) && !st.IsLeftOut(other, state.WholeIntent, cluster.Path)
 		needsSidecar := spec.EgressGateway || spec.OriginatesTLS()
 		if isDelivered && needsSidecar && st.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
-			return "ambient mode does not support tls or egressGateway for an external service, so app " + spec.App +
-				" needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"
+			return other
 		}
 	}
-	return ""
+	return nil
 }
 
 // HasVirtualAddress reports whether an external service makes the sidecars of its namespace on cluster resolve its host to a

@@ -305,8 +305,8 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 		isDirect := callsByAddress || (c.runsHere && p.planeOf(&c).HasSidecars())
 		if isDirect && needsWaypointFor(p, &c) {
 			out.problem(warning.WaypointRequired, c.Path,
-				"the client's calls from sidecars and from outside the mesh are refused, because they don't go through the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then",
-				c.Spec.App, p.spec.App)
+				"the client's calls from sidecars and from outside the mesh are refused, because they don't go through the waypoint that checks requests: keep app %s on sidecars for as long as app %s has a sidecar",
+				p.spec.App, c.Spec.App)
 		}
 		usesWaypoint[c.Path] = needsWaypointFor(p, &c)
 	}
@@ -322,11 +322,19 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 
 // needsWaypointFor reports whether evaluating client c's calls requires a waypoint.
 func needsWaypointFor(p *service, c *Client) bool {
-	if p.checksTokens() {
-		return true
-	}
-	needsL7 := func(rule ClientRule) bool { return isL7(rule.Spec, p.spec) }
-	return intent.RestrictsCallers(p.state.Get(c.Path.Service())) && slices.ContainsFunc(c.ClientRules, needsL7)
+	return p.checksTokens() || hasL7Rules(p.state, c, p.spec)
+}
+
+// hasL7Rules reports whether the rules of client c, which calls a service with the given spec, inspect requests.
+func hasL7Rules(st *state.State, c *Client, spec *v1.ServiceSpec) bool {
+	needsL7 := func(rule ClientRule) bool { return isL7(rule.Spec, spec) }
+	return intent.RestrictsCallers(st.Get(c.Path.Service())) && slices.ContainsFunc(c.ClientRules, needsL7)
+}
+
+// NeedsWaypoint reports whether only a waypoint could check a client's calls to the ambient pods of its service.
+func NeedsWaypoint(st *state.State, client *intent.Object) bool {
+	spec := st.Get(client.Path.Service()).ServiceSpec()
+	return len(spec.JWT) > 0 || hasL7Rules(st, new(NewClient(st, client)), spec)
 }
 
 // deniesByL7Condition reports whether the pods have a DENY rule with a condition that ztunnel can't evaluate,

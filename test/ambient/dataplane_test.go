@@ -134,7 +134,7 @@ func TestBetweenClusters(t *testing.T) {
 	for _, client := range podKinds {
 		for _, server := range podKinds {
 			if client.plane != "sidecar" || server.plane == "ambient" {
-				expectRefusal(t, m, serviceDoc(server.name, "clients: [from-"+client.name+"]"), "ambient mode does not support calls between clusters")
+				expectRefusal(t, m, serviceDoc(server.name, "clients: [from-"+client.name+"]"), "these apps need sidecars")
 			}
 		}
 	}

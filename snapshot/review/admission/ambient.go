@@ -1,7 +1,6 @@
 package admission
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -22,20 +21,17 @@ func validateAmbientCalls(old, next *state.State, written, affectedUnits []inten
 	for _, path := range written {
 		isWritten[path] = true
 	}
+	needs := sidecarNeeds{state: next, reasons: map[placedApp]plan.Problem{}}
 	for _, unit := range affectedUnits {
 		for _, caller := range writtenCallers(next, next.Get(unit), isWritten) {
-			rejections := plan.AddedAmbientRejections(old, next, caller)
-			if len(rejections) > 0 {
-				cluster := slices.Min(slices.Collect(maps.Keys(rejections)))
-				rejection := plan.NewProblem("", "", "%s on cluster %s: %s", caller, cluster.ShortClusterName(), rejections[cluster])
-				if canRead != nil {
-					rejection = rejection.For(canRead)
-				}
-				return intent.Errorf(intent.Invalid, "%s", rejection.Message)
-			}
+			needs.addRejectedCalls(next.Get(caller), plan.AddedAmbientRejections(old, next, caller))
 		}
 	}
-	return nil
+	if len(needs.reasons) == 0 {
+		return nil
+	}
+	needs.followCalls(affectedUnits)
+	return needs.refusal(canRead)
 }
 
 // writtenCallers returns the callers in unit that the write touches. A caller is an external service or one of

@@ -40,10 +40,13 @@ func TestSidecarGroupInAmbientCluster(t *testing.T) {
 
 func TestCallsThatNeedSidecars(t *testing.T) {
 	const (
-		remote = "client p/g0/in0/c on cluster c1: ambient mode does not support calls between clusters, so the client and the service need sidecars: " +
-			"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
-		external = "externalservice p/g0/bank on cluster c1: ambient mode does not support tls or egressGateway for an external service, " +
-			"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"
+		refusal = "these apps need sidecars, so set dataPlane to sidecar in their placements, or change their calls:"
+		caller  = "\n  app p/g0/client on cluster c1: it calls service p/g0/in0 in another cluster"
+		callee  = "\n  app p/g0/server on cluster c0: client p/g0/in0/c calls it from another cluster"
+		behind  = "\n  app p/g0/server on cluster c1: client p/g0/in0/c has rules for requests, " +
+			"and that client's sidecar would bypass the waypoint that checks them"
+		remote   = refusal + caller
+		external = refusal + "\n  app p/g0/client on cluster c1: externalservice p/g0/bank uses tls or egressGateway"
 	)
 	service := fleettest.ServicePath(0, 0)
 	group := func(server, client v1.DataPlane, serverClusters ...int) intent.Op {
@@ -74,12 +77,12 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 	}{
 		"an ambient client":                {nil, group("", v1.Ambient, 0), remote},
 		"a mixed client":                   {nil, group("", v1.Mixed, 0), remote},
-		"an ambient service":               {nil, group(v1.Ambient, "", 0), remote},
+		"an ambient service":               {nil, group(v1.Ambient, "", 0), refusal + callee},
 		"a new client":                     {[]intent.Op{removeClient, ambientCluster(1)}, addClient, remote},
-		"the service leaves a cluster":     {[]intent.Op{local}, group(v1.Ambient, v1.Ambient, 0), remote},
+		"the service leaves a cluster":     {[]intent.Op{local}, group(v1.Ambient, v1.Ambient, 0), remote + callee},
 		"TLS origination":                  {[]intent.Op{local}, withTLS, external},
 		"an egress gateway":                {[]intent.Op{local}, externalService(v1.ExternalServiceSpec{EgressGateway: true}), external},
-		"an app with TLS turns ambient":    {[]intent.Op{withTLS}, local, external},
+		"an app with TLS turns ambient":    {[]intent.Op{withTLS}, local, external + behind},
 		"a removed targetPort":             {[]intent.Op{group(v1.Ambient, "", 1)}, withoutTargetPort, guessed},
 		"an ambient client, no targetPort": {[]intent.Op{withoutTargetPort}, group("", v1.Ambient, 1), guessed},
 
