@@ -122,7 +122,7 @@ func addCluster(r *request) (*rest.Response, error) {
 			answer.Warnings = append(answer.Warnings, warnOfKeptValues(stored)...)
 		}
 		answer.Script, err = charts.Script(completed, invitation)
-		if spec.MeshCA == "" && !spec.DataPlane.HasZtunnel() {
+		if spec.MeshCA == "" {
 			answer.Warnings = append(answer.Warnings, warning.New(warning.MeshCANotIssued, intent.ParseClusterName(answer.Cluster),
 				"the hub does not issue this cluster's mesh CA, so calls between clusters work only if you provide a CA that is signed by a common root. "+
 					"To let the hub issue it, run `meshwright admin ca init` if you haven't, set `meshCA: hub` in the cluster's record, and run this command again. "+

@@ -177,7 +177,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 	}
 	var undecided []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
-		if record := o.ClusterSpec(); record.MeshCA == "" && !record.DataPlane.HasZtunnel() && !o.IsShutOut() {
+		if o.ClusterSpec().MeshCA == "" && !o.IsShutOut() {
 			undecided = append(undecided, o.Path)
 		}
 	}

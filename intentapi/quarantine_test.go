@@ -357,7 +357,29 @@ func TestClustersWithoutHubCA(t *testing.T) {
 
 	s.must(201, "PUT", acmePrefix+"edge-2", `{"spec":{}}`)
 	ambient := strings.Replace(placeBasket("edge-1"), `"namespace"`, `"dataPlane":"ambient","namespace"`, 1)
-	if body := s.must(422, "PUT", groupPath, ambient).body; !strings.Contains(body, "acme/edge-2 would have ambient pods, but ztunnel rejects") {
+	if body := s.must(422, "PUT", groupPath, ambient).body; !strings.Contains(body, "acme/edge-2 would have ambient pods, but ztunnel can use a CA") {
 		t.Errorf("the rejection is %s", body)
 	}
+}
+
+// TestZtunnelWithHubCA checks that only the cluster record causes a twin, and that the record can't take it from an ambient app.
+func TestZtunnelWithHubCA(t *testing.T) {
+	s, ca := start(t), meshcatest.Encode(t, meshcatest.NewIssuingCA(t, time.Now()))
+	s.must(200, "POST", "/v2/mesh-ca", fmt.Sprintf(`{"chain":%q,"privateKey":%q}`, ca.Chain, ca.PrivateKey))
+	for _, cluster := range []string{"edge-1", "edge-2"} {
+		s.must(201, "PUT", acmePrefix+cluster, `{"spec":{"dataPlane":"mixed"}}`)
+	}
+	record := s.store.State().Get(edge1).ClusterSpec()
+	diff(t, "a new cluster", "hub edge-1.mesh.internal", fmt.Sprint(record.MeshCA, " ", record.TrustDomain))
+	group := func(plane string) string {
+		return strings.Replace(placeBasket("edge-1"), `"namespace"`, `"dataPlane":"`+plane+`","namespace"`, 1)
+	}
+	s.must(201, "PUT", groupPath, group("ambient"))
+
+	const sidecars = `{"spec":{"dataPlane":"sidecar"}}`
+	if body := s.must(422, "PUT", edge1URL+"?confirm=true", sidecars).body; !strings.Contains(body, "acme/edge-1 would have ambient pods") {
+		t.Errorf("the rejection is %s", body)
+	}
+	s.must(200, "PUT", groupPath+"?confirm=true", group("sidecar"))
+	s.must(200, "PUT", edge1URL+"?confirm=true", sidecars)
 }

@@ -35,6 +35,3 @@ func (*MeshCASpec) Validate(*field.Violations) {}
 
 // MeshCASpec returns the spec of the mesh CA.
 func (o *Object) MeshCASpec() *MeshCASpec { return o.Spec.(*MeshCASpec) }
-
-// ZtunnelRejectsHubCA explains why a cluster with a CA from the hub can't have ambient pods.
-const ZtunnelRejectsHubCA = "ztunnel rejects the name constraints in a CA from the hub: first set `meshCA: cluster` and give the cluster a CA without constraints, as `meshwright help tasks/ambient` describes"

@@ -64,7 +64,7 @@ type ClusterSpec struct {
 	// IsTrustDomainAssumed is set by the store if TrustDomain is cluster.local only because no write has stated it.
 	IsTrustDomainAssumed bool `json:"-" cbor:"isTrustDomainAssumed,omitempty"`
 	// Who provides the CA that istiod uses to sign pod certificates: the hub, or the cluster itself. If the hub has an
-	// issuing CA, new clusters default to `hub`, unless they have ambient pods, set `allowUnauthenticated`, use the
+	// issuing CA, new clusters default to `hub`, unless they set `allowUnauthenticated`, use the
 	// trust domain cluster.local, or are registered through EMCO's API. An update that omits this field keeps the
 	// current value.
 	MeshCA CASource `json:"meshCA,omitempty" jsonschema:"enum=hub,enum=cluster"`

@@ -198,7 +198,7 @@ func (c *examinedCall) selectAtClient() {
 				wrongIdentity = f
 			}
 			continue
-		case checkFacts, checkIstiod, checkClusterDomain, checkRootNamespace, checkCAExpiry,
+		case checkFacts, checkIstiod, checkClusterDomain, checkRootNamespace, checkCAExpiry, checkTwin,
 			checkProxySync, checkProxyRejection, checkProxyRoot:
 		default:
 			continue

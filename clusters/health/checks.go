@@ -92,7 +92,13 @@ var (
 		hop:     response.HopTLS,
 		cause:   response.CauseCAExpired,
 	}
-	checkMeshCA  = &check{name: "MeshCA", summary: "the mesh CA is being replaced"}
+	checkMeshCA = &check{name: "MeshCA", summary: "the mesh CA is being replaced"}
+	checkTwin   = &check{
+		name:    "Twin",
+		summary: "ztunnel can't use the mesh CA",
+		hop:     response.HopTLS,
+		cause:   response.CauseMisconfigured,
+	}
 	checkGateway = &check{
 		name:    "Gateway",
 		summary: "a gateway is not available",

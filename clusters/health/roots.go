@@ -141,6 +141,22 @@ func (e *checks) checkCAExpiry(now time.Time) {
 // caReloadTime is how long istiod may take to load a new CA. The kubelet updates a mounted Secret about once a minute.
 const caReloadTime = 5 * time.Minute
 
+// awaitsTwin reports whether the cluster has ztunnel and a CA from the hub, and istiod's roots are known to lack that CA's twin.
+func (e *checks) awaitsTwin() bool {
+	_, hasRoots := trustOf(e.facts)
+	ca := e.facts.MeshCA
+	return e.record.DataPlane.HasZtunnel() && hasRoots && ca != nil && ca.Version != "" && ca.Twin == ""
+}
+
+// lacksTwin is like awaitsTwin, but is false while the agent and istiod may still be installing the given version of the CA.
+func (e *checks) lacksTwin(version string, now time.Time) bool {
+	if !e.awaitsTwin() {
+		return false
+	}
+	ca := e.facts.MeshCA
+	return ca.Message != "" || (ca.Version == version && now.Sub(ca.IssuedAt) >= caReloadTime)
+}
+
 // checkCARenewal checks that istiod uses the given version of the hub-issued mesh CA.
 func (e *checks) checkCARenewal(version string, now time.Time) {
 	switch ca := e.facts.MeshCA; {
@@ -152,12 +168,19 @@ func (e *checks) checkCARenewal(version string, now time.Time) {
 		f := e.add(response.LevelError, checkClock, nil, "Correct the time on the cluster's nodes.",
 			"The agent keeps the old mesh CA, because the new one is not valid by the cluster's clock.")
 		f.intents = [][]intent.Path{} // no change has caused it, so it holds up no rollout
+	case e.lacksTwin(version, now):
+		fix := "Upgrade the agent. If it is up to date, check that istiod has ISTIO_MULTIROOT_MESH=true, and restart istiod. Then restart ztunnel."
+		if ca.Message != "" {
+			fix = "The agent can't install the mesh CA: " + ca.Message + ". After you fix that, restart ztunnel."
+		}
+		e.add(response.LevelError, checkTwin, nil, fix,
+			"istiod's roots lack the twin of the mesh CA, so ztunnel rejects all certificates, and the calls of ambient pods fail.")
 	case ca != nil && ca.Message != "":
 		e.add(response.LevelWarning, checkMeshCA, nil, "See `meshwright help tasks/mesh-ca`.",
 			"The agent can't install or renew the mesh CA: %s.", ca.Message)
 	case ca == nil || ca.Version != version:
 		e.add(response.LevelProgressing, checkMeshCA, nil, "", "The agent has not installed the latest mesh CA yet.")
-	case e.facts.UsesMeshCA():
+	case e.facts.UsesMeshCA() && !e.awaitsTwin():
 	case now.Sub(ca.IssuedAt) < caReloadTime:
 		e.add(response.LevelProgressing, checkMeshCA, nil, "", "istiod has not loaded the latest mesh CA yet.")
 	default:

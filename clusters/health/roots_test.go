@@ -40,3 +40,41 @@ func TestCARenewal(t *testing.T) {
 		}
 	}
 }
+
+func TestMissingTwin(t *testing.T) {
+	const lacks = "Error istiod's roots lack the twin of the mesh CA, so ztunnel rejects all certificates, and the calls of ambient pods fail."
+	now := fleettest.Epoch
+	old, loaded := now.Add(-time.Hour), now.AddDate(1, 0, 0)
+	roots := []string{"root"}
+	for name, test := range map[string]struct {
+		ca    intent.MeshCAFacts
+		roots []string
+		want  string
+	}{
+		"it is loaded":          {intent.MeshCAFacts{Version: "2", IssuedAt: old, Twin: "twin"}, roots, ""},
+		"an old agent":          {intent.MeshCAFacts{Version: "2", IssuedAt: old}, roots, lacks},
+		"a new CA":              {intent.MeshCAFacts{Version: "2", IssuedAt: now}, roots, "Progressing istiod has not loaded the latest mesh CA yet."},
+		"a new record":          {intent.MeshCAFacts{Version: "1", IssuedAt: old}, roots, "Progressing The agent has not installed the latest mesh CA yet."},
+		"the agent can't write": {intent.MeshCAFacts{Version: "1", IssuedAt: old, Message: "forbidden"}, roots, lacks},
+		"the roots are unknown": {intent.MeshCAFacts{Version: "2", IssuedAt: old}, nil, ""},
+		"istiod still has its own CA": {
+			intent.MeshCAFacts{Message: "not found"}, roots, "Warning The agent can't install or renew the mesh CA: not found.",
+		},
+	} {
+		test.ca.ExpiresAt = loaded
+		e := checks{
+			needs: &needs{record: &v1.ClusterSpec{MeshCA: v1.CAFromHub, DataPlane: v1.Mixed}},
+			facts: &intent.ClusterFacts{
+				MeshCA: &test.ca, Meshes: []intent.MeshFacts{{CAExpiry: loaded}}, Kubernetes: &intent.KubernetesFacts{Roots: test.roots},
+			},
+		}
+		e.checkCARenewal("2", now)
+		got := ""
+		for _, f := range e.findings {
+			got += string(f.level) + " " + f.message
+		}
+		if got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}

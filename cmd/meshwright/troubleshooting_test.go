@@ -85,6 +85,7 @@ var symptoms = []symptom{
 	{section: "A cluster is `Degraded`", row: "`GatewayAddress`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`MeshCA`", provokedBy: "clusters/health TestCARenewal"},
 	{section: "A cluster is `Degraded`", row: "`CAExpiry`", provokedBy: "clusters/health TestFindings"},
+	{section: "A cluster is `Degraded`", row: "`Twin`", provokedBy: "clusters/health TestMissingTwin"},
 	{section: "A cluster is `Degraded`", row: "`Waypoint`, `Ztunnel`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`HBONE`", provokedBy: "clusters/health TestFindings"},
 	{section: "A cluster is `Degraded`", row: "`ProxyRoot`", provokedBy: "clusters/health TestFindings"},

@@ -84,6 +84,7 @@ type Constraints struct {
 	TrustDomain string
 	Namespace   string   // istiod's namespace
 	Revisions   []string // istiod revisions, in addition to the default revision
+	HasZtunnel  bool     // the CA needs a twin: see [NeedsTwin]
 }
 
 // IssueClusterCA issues a cluster CA for key and returns its chain. The CA is valid for [Lifetime], or until
@@ -92,7 +93,12 @@ type Constraints struct {
 // Envoy accepts a URI, a DNS name or an email address as an identity, so the certificate constrains all kinds
 // of names (RFC 5280, section 4.2.1.10). It permits istiod's own DNS names, but not their subdomains.
 func (ca *CA) IssueClusterCA(key crypto.PublicKey, c Constraints, now time.Time) ([]*x509.Certificate, error) {
-	template := newTemplate("Cluster CA", 0, now, now.Add(Lifetime))
+	template := newTemplate(clusterCAName, 0, now, now.Add(Lifetime))
+	if c.HasZtunnel {
+		if err := nameForTwin(template, key); err != nil {
+			return nil, err
+		}
+	}
 	template.PermittedDNSDomainsCritical = true // this marks the whole extension as critical
 	template.PermittedURIDomains = []string{c.TrustDomain}
 	template.PermittedEmailAddresses = []string{"invalid"}
@@ -151,10 +157,12 @@ func (ca *CA) ValidateIssuingCA(now time.Time) error {
 	return nil
 }
 
+const organization = "Meshwright"
+
 func newTemplate(name string, maxPathLen int, now, notAfter time.Time) *x509.Certificate {
 	return &x509.Certificate{
 		// verifiers find an issuer by its name
-		Subject:   pkix.Name{Organization: []string{"Meshwright"}, CommonName: name + " " + rand.Text()},
+		Subject:   pkix.Name{Organization: []string{organization}, CommonName: name + " " + rand.Text()},
 		NotBefore: now.Add(-Backdate), NotAfter: notAfter,
 		IsCA: true, BasicConstraintsValid: true, MaxPathLen: maxPathLen, MaxPathLenZero: maxPathLen == 0,
 		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,

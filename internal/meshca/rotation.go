@@ -33,13 +33,16 @@ func Version(st *state.State, cluster intent.Path) string {
 		return ""
 	}
 	c := ConstraintsOf(record.ClusterSpec())
-	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendln(nil, spec.PreviousRoot, spec.Current.Chain, spec.Next.Chain,
-		c.TrustDomain, c.Revisions)))
+	inputs := fmt.Appendln(nil, spec.PreviousRoot, spec.Current.Chain, spec.Next.Chain, c.TrustDomain, c.Revisions)
+	if c.HasZtunnel {
+		inputs = append(inputs, ztunnelUnit...)
+	}
+	return fmt.Sprintf("%.8x", sha256.Sum256(inputs))
 }
 
 // ConstraintsOf returns the constraints derived from a cluster record. The agent provides the namespace.
 func ConstraintsOf(record *v1.ClusterSpec) Constraints {
-	c := Constraints{TrustDomain: record.TrustDomain}
+	c := Constraints{TrustDomain: record.TrustDomain, HasZtunnel: record.DataPlane.HasZtunnel()}
 	if record.Istio != nil && record.Istio.Revision != "" {
 		c.Revisions = []string{record.Istio.Revision}
 	}

@@ -59,7 +59,7 @@ func WithClusterDefaults(st *state.State, cluster intent.Path, record *intent.Ob
 
 // DefaultMeshCA returns the source of a new cluster's mesh CA, or "" if the hub can't issue it.
 func DefaultMeshCA(st *state.State, spec *v1.ClusterSpec) v1.CASource {
-	if st.MeshCA() == nil || spec.DataPlane.HasZtunnel() || spec.AllowUnauthenticated {
+	if st.MeshCA() == nil || spec.AllowUnauthenticated {
 		return ""
 	}
 	return v1.CAFromHub
@@ -126,9 +126,6 @@ func (tx *txn) checkTrustDomain(o *intent.Object, spec *v1.ClusterSpec) error {
 	var v field.Violations
 	domain := v.In("spec").In("trustDomain")
 	hasHubCA := spec.MeshCA == v1.CAFromHub
-	if hasHubCA && spec.DataPlane.HasZtunnel() {
-		v.In("spec").In("dataPlane").Add(intent.ZtunnelRejectsHubCA)
-	}
 	if hasHubCA && spec.TrustDomain == intent.IstioTrustDomain {
 		domain.Add("a cluster with a CA from the hub needs its own trust domain, such as %s. Other clusters will refuse calls from its running pods until those pods use the new trust domain: see `meshwright help tasks/join-running-istio`",
 			NewTrustDomain(tx.next, o.Path))

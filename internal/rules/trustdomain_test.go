@@ -96,7 +96,7 @@ func TestClusterDefaults(t *testing.T) {
 		f.put("", "c/pki", v1.ClusterSpec{MeshCA: v1.CAFromCluster, TrustDomain: "pki.example"})
 		f.put("", "c/stock", v1.ClusterSpec{TrustDomain: "cluster.local"})
 		f.expect("a/Shop_7 shop-7.mesh.internal hub", "a/early cluster.local", "a/moved moved.mesh.internal hub", "b/shop-7 shop-7-2.mesh.internal hub",
-			"c/ambient cluster.local", "c/pki pki.example cluster", "c/stock cluster.local")
+			"c/ambient ambient.mesh.internal hub", "c/pki pki.example cluster", "c/stock cluster.local")
 	}
 	f.put("can't share", "d/twin", v1.ClusterSpec{TrustDomain: "pki.example"})
 	f.put("can't share", "d/twin", v1.ClusterSpec{TrustDomain: "shop-7.mesh.internal", MeshCA: v1.CAFromCluster})
@@ -104,7 +104,7 @@ func TestClusterDefaults(t *testing.T) {
 	f.put("needs its own trust domain", "d/local", v1.ClusterSpec{TrustDomain: "cluster.local", MeshCA: v1.CAFromHub})
 	f.apply("", intent.PutOp(intent.AgentPath(intent.ClusterPath("a", "early")), &intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: "key"}}}))
 	f.put("Other clusters will refuse calls from its running pods", "a/early", v1.ClusterSpec{MeshCA: v1.CAFromHub})
-	f.put("ztunnel rejects", "b/shop-7", v1.ClusterSpec{DataPlane: v1.Mixed})
+	f.put("", "b/shop-7", v1.ClusterSpec{DataPlane: v1.Mixed})
 }
 
 // TestStolenDomainStaysExcluded tries each way in which a stolen trust domain could become trusted again before

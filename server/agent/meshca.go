@@ -17,7 +17,7 @@ import (
 const meshCATimeout = 30 * time.Second
 
 // newMeshCARenewer returns a function that renews the cluster's mesh CA if it is due, and returns the CA's
-// facts. That function returns nil if the hub does not issue the CA.
+// facts. That function returns nil if the hub does not issue the CA. It removes the CA's twins from the observed roots.
 func (a *Agent) newMeshCARenewer() (func(context.Context, *intent.ClusterFacts) *intent.MeshCAFacts, error) {
 	renewer := &cacerts.Renewer{Namespace: a.config.Namespace, Issue: a.requestMeshCA, Logger: a.log, LocalTime: a.clock.local}
 	if a.config.Kubernetes != nil {
@@ -44,6 +44,9 @@ func (a *Agent) newMeshCARenewer() (func(context.Context, *intent.ClusterFacts) 
 			a.log.Warn("the agent can't install or renew the mesh CA", "error", facts.Message)
 		}
 		failure = facts.Message
+		if k := observed.Kubernetes; k != nil {
+			k.Roots = renewer.WithoutTwins(k.Roots)
+		}
 		return facts
 	}, nil
 }

@@ -80,8 +80,10 @@ func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 		return intent.Errorf(intent.Invalid,
 			"cluster %s would have ambient pods with delivery xds, but istiod reads ztunnel's policies only from the API server: set the cluster's delivery to both or bundle",
 			name)
-	case cluster.ClusterSpec().MeshCA == v1.CAFromHub:
-		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, but %s", name, intent.ZtunnelRejectsHubCA)
+	case cluster.ClusterSpec().MeshCA == v1.CAFromHub && !cluster.ClusterSpec().DataPlane.HasZtunnel():
+		return intent.Errorf(intent.Invalid,
+			"cluster %s would have ambient pods, but ztunnel can use a CA from the hub only if the cluster record's dataPlane is mixed or ambient: set that field, or keep the apps on sidecars",
+			name)
 	case ReleaseOf(cluster) < FirstAmbientRelease:
 		return intent.Errorf(intent.Invalid,
 			"cluster %s would have ambient pods, which require Istio 1.%d or later: upgrade Istio and update the cluster's istio.version",

@@ -23,7 +23,7 @@ func TestMigration(t *testing.T) {
 	s.step("installing ambient mode", func() {
 		s.cluster.Fields = "dataPlane: mixed, meshCA: cluster"
 		s.mesh.Apply(t, s.cluster.Record())
-		s.cluster.InstallAmbient(t)
+		s.cluster.ReinstallIstio(t)
 	})
 	s.step("restarting the servers with sidecars", func() {
 		s.awaitHBONEFinding(true)

@@ -78,7 +78,7 @@ func (c *Cluster) installCA(t testing.TB) {
 	case c.HasOwnCA:
 	case c.hasCAFromHub():
 		mount[[]byte](t, c, "/api/v1/namespaces/istio-system/secrets/cacerts", c.Dir+"/etc/cacerts")
-	case c.record.DataPlane.HasZtunnel(): // ztunnel rejects name constraints.
+	case c.record.DataPlane.HasZtunnel(): // Without an agent, the CA has no twin, and ztunnel would reject its constraints.
 		c.writeCA(t, c.mesh.IssuingCA(t))
 	case c.record.Istio != nil && c.record.Istio.Revision != "":
 		c.writeCA(t, c.mesh.ClusterCA(t, c.TrustDomain, c.record.Istio.Revision))

@@ -1,12 +1,15 @@
 package mesh
 
 import (
+	"crypto/rand"
+	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -35,11 +38,22 @@ func SharedWithFacts(t testing.TB) *Mesh {
 	return sharedWithFacts
 }
 
-func startWithFacts(t testing.TB, atEnd func(func())) *Mesh {
+// NewWithHubCA is like [NewWithFacts], but the hub has an issuing CA. A cluster with `meshCA: hub` receives its CA from the hub.
+func NewWithHubCA(t testing.TB) *Mesh {
+	t.Helper()
+	skipIfShort(t)
+	dir := t.TempDir()
+	key := base64.StdEncoding.EncodeToString([]byte(rand.Text() + rand.Text())[:32])
+	m := startWithFacts(t, t.Cleanup, "--encryption-key-file", testfile.Write(t, dir+"/keys", key))
+	m.Hub.Run(t, "", "admin", "ca", "init", "--root", dir+"/root.pem")
+	return m
+}
+
+func startWithFacts(t testing.TB, atEnd func(func()), flags ...string) *Mesh {
 	t.Helper()
 	m := newMesh(t, atEnd)
 	m.hasFacts = true
-	m.Hub = meshwright.Start(m.asOwner(t), "--xds-tls-addr", m.HubIP+":15012")
+	m.Hub = meshwright.Start(m.asOwner(t), append(flags, "--xds-tls-addr", m.HubIP+":15012")...)
 	m.agentFlags = []string{"--hub", m.HubIP + ":15012"}
 	return m
 }

@@ -77,11 +77,15 @@ func (c *Cluster) istioValues(t testing.TB) string {
 	return c.values(t, "--config-source", strings.TrimPrefix(c.ConfigSource, "xds://"))
 }
 
-// InstallAmbient reinstalls Istio after the cluster record's data plane has changed from sidecar to ambient or
-// mixed. The cluster must belong to a mesh from [NewWithFacts]. Running proxies keep their settings.
-func (c *Cluster) InstallAmbient(t testing.TB) {
+// ReinstallIstio reinstalls istiod and ztunnel after the cluster record's data plane or trust domain has changed. The cluster must
+// belong to a mesh from [NewWithFacts], and must have no ambient pods. Running sidecars keep their settings.
+func (c *Cluster) ReinstallIstio(t testing.TB) {
 	t.Helper()
 	c.record = c.mesh.readRecord(t, c.Name)
+	c.TrustDomain = c.record.TrustDomain
+	if c.ztunnel != nil {
+		c.ztunnel.pod.Delete(t)
+	}
 	c.istiod.Kill()
 	c.mustRequest(t, http.MethodDelete, "/api/v1/namespaces/istio-system/pods/istiod?gracePeriodSeconds=0", "")
 	c.installIstio(c.mesh.asOwner(t))

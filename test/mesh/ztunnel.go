@@ -58,6 +58,9 @@ func (c *Cluster) startZtunnel(t testing.TB) {
 	c.ztunnel = z
 }
 
+// ZtunnelPID returns the process ID of the cluster's ztunnel.
+func (c *Cluster) ZtunnelPID() int { return c.ztunnel.pod.AgentPID() }
+
 // add puts a pod into the ambient mesh.
 func (z *ztunnel) add(t testing.TB, p *Pod) {
 	t.Helper()

@@ -94,6 +94,10 @@ func TestStolenCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	twin, err := stolen.NewTwin(stolen.Chain[0].NotAfter)
+	if err != nil {
+		t.Fatal(err)
+	}
 	tryForgeries := func() {
 		t.Helper()
 		await(c.shop.TrustDomain, http.StatusForbidden)
@@ -101,6 +105,11 @@ func TestStolenCluster(t *testing.T) {
 		forged := map[string]tls.Certificate{
 			"a CA below":       meshcatest.Issue(t, below, "URI:spiffe://shop-1.shops.example"+till),
 			"the CA as a leaf": {Certificate: [][]byte{stolen.Chain[0].Raw, stolen.Chain[1].Raw}, PrivateKey: stolen.Key},
+		}
+		for i, issuers := range [][][]byte{{twin.Raw}, {twin.Raw, stolen.Chain[0].Raw, stolen.Chain[1].Raw}} {
+			certificate := meshcatest.Issue(t, stolen, "URI:spiffe://shop-1.shops.example"+till)
+			certificate.Certificate = append(certificate.Certificate[:1], issuers...)
+			forged[fmt.Sprint("a twin in the chain, ", i)] = certificate
 		}
 		for _, names := range forgedNames(c.shop.TrustDomain, till) {
 			forged[fmt.Sprintf("%q", names)] = meshcatest.Issue(t, stolen, names...)

@@ -5,6 +5,7 @@ package cacerts
 import (
 	"cmp"
 	"context"
+	"crypto"
 	"crypto/rand"
 	"crypto/x509"
 	"errors"
@@ -36,7 +37,8 @@ type Renewer struct {
 
 	failure  error // the error from the last renewal, if any
 	failedAt time.Time
-	newRoot  *x509.Certificate // the root that the renewal waits for, if failure is errNewRoot
+	newRoot  *x509.Certificate   // the root that the renewal waits for, if failure is errNewRoot
+	twins    []*x509.Certificate // those that the Secret had when it was last read
 }
 
 // Reconcile renews the CA if it is missing, is due for renewal, does not match version, or does not permit the
@@ -47,6 +49,7 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 	if err != nil {
 		return &intent.MeshCAFacts{Message: err.Error()}
 	}
+	r.twins = s.twins()
 
 	if !s.isDue(version, runningRevisions(observed), now) {
 		r.failure = nil
@@ -56,16 +59,16 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 		renewed := secret{s.DeepCopy()}
 		r.failure = r.renew(ctx, renewed, version, observed)
 		if r.failure == nil {
-			r.Logger.Info("stored a new mesh CA in the cacerts Secret", "notAfter", renewed.facts().ExpiresAt)
-			return renewed.facts()
+			r.Logger.Info("stored a new mesh CA in the cacerts Secret", "notAfter", renewed.certificate().NotAfter)
+			return renewed.facts(observed)
 		}
 		r.failedAt = now
 	}
 
-	if s.certificate() != nil && s.get(rootsKey) != s.wantedRoots() {
-		err = r.write(ctx, s)
+	if s.certificate() != nil {
+		err = r.updateRoots(ctx, s, observed)
 	}
-	facts := s.facts()
+	facts := s.facts(observed)
 	if err := cmp.Or(r.failure, err); err != nil {
 		facts.Message = err.Error()
 		facts.HasWrongClock = errors.Is(err, errWrongClock)
@@ -73,16 +76,52 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 	return facts
 }
 
-// renew generates a new key, requests a CA certificate for it, and stores both in the Secret.
-func (r *Renewer) renew(ctx context.Context, s secret, version string, observed *intent.ClusterFacts) error {
+// updateRoots writes the Secret if its roots or its twins are out of date.
+func (r *Renewer) updateRoots(ctx context.Context, s secret, observed *intent.ClusterFacts) error {
+	next := secret{s.DeepCopy()}
+	if err := next.setRoots(observed, r.LocalTime()); err != nil {
+		return err
+	}
+	if next.get(rootsKey) == s.get(rootsKey) && next.get(twinsKey) == s.get(twinsKey) {
+		return nil
+	}
+	return r.write(ctx, next)
+}
+
+// requestCA returns the cluster's next CA, and the hub's response. The CA has a new key, unless it can keep its twin: ztunnel learns
+// of a new twin only with a pod's next certificate, so local calls would fail for hours.
+func (r *Renewer) requestCA(ctx context.Context, s secret, observed *intent.ClusterFacts) (*meshca.CA, *agentpb.MeshCAResponse, error) {
+	current, err := meshca.Parse(s.get(chainKey), s.get(privateKeyKey))
+	if err == nil && meshca.NeedsTwin(current.Chain[0]) {
+		next, issued, err := r.certify(ctx, s, current.Key, observed)
+		if err != nil {
+			return nil, nil, err
+		}
+		if meshca.NeedsTwin(next.Chain[0]) && hasSameTrustDomain(current.Chain[0], next.Chain[0]) {
+			return next, issued, nil
+		}
+		// The certificate is discarded. A new trust domain may follow a theft of the key.
+	}
+
 	key, err := meshca.NewKey()
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	request := &agentpb.MeshCARequest{Namespace: r.Namespace}
-	if request.CertificateRequest, err = x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key); err != nil {
-		return err
+	return r.certify(ctx, s, key, observed)
+}
+
+// certify asks the hub for a CA with a key.
+func (r *Renewer) certify(
+	ctx context.Context,
+	s secret,
+	key crypto.PrivateKey,
+	observed *intent.ClusterFacts,
+) (*meshca.CA, *agentpb.MeshCAResponse, error) {
+	csr, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key)
+	if err != nil {
+		return nil, nil, err
 	}
+	request := &agentpb.MeshCARequest{Namespace: r.Namespace, CertificateRequest: csr}
 	// An istiod that is currently restarting is not observed, so keep the previous Istio revisions too.
 	for _, revision := range slices.Concat(runningRevisions(observed), s.revisions()) {
 		if len(request.Revisions) < meshca.MaxRevisions && !slices.Contains(request.Revisions, revision) {
@@ -91,16 +130,29 @@ func (r *Renewer) renew(ctx context.Context, s secret, version string, observed 
 	}
 	issued, err := r.Issue(ctx, request)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 
 	keyText, err := meshca.EncodeKey(key)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	ca, err := meshca.Parse(issued.Chain, keyText)
 	if err != nil {
-		return fmt.Errorf("the hub sent an unusable CA: %w", err)
+		return nil, nil, fmt.Errorf("the hub sent an unusable CA: %w", err)
+	}
+	return ca, issued, nil
+}
+
+func hasSameTrustDomain(a, b *x509.Certificate) bool {
+	return slices.Equal(a.PermittedURIDomains, b.PermittedURIDomains)
+}
+
+// renew requests a new CA, and stores it in the Secret.
+func (r *Renewer) renew(ctx context.Context, s secret, version string, observed *intent.ClusterFacts) error {
+	ca, issued, err := r.requestCA(ctx, s, observed)
+	if err != nil {
+		return err
 	}
 	if err := checkTrustDomain(meshca.Certificates(s.get(certificateKey)), ca.Chain[0], observed); err != nil {
 		return err
@@ -116,14 +168,37 @@ func (r *Renewer) renew(ctx context.Context, s secret, version string, observed 
 	if root := meshca.Root(issued.Chain); r.mustPushFirst(s, root, observed) {
 		r.newRoot = root
 		s.set(hubRootsKey, joinRoots(s.get(hubRootsKey), issued.Roots))
-		return cmp.Or(r.write(ctx, s), errNewRoot)
+		if err := r.writeWithRoots(ctx, s, observed); err != nil {
+			return err
+		}
+		return errNewRoot
 	}
 
+	// When a cluster gains ztunnel, its running sidecars still have certificates from the previous CA.
+	previous := s.certificate()
+	gainsZtunnel := meshca.NeedsTwin(ca.Chain[0]) && !meshca.NeedsTwin(previous)
+	if gainsZtunnel && meshca.IsClusterCA(previous) && hasSameTrustDomain(previous, ca.Chain[0]) {
+		if err := s.addTwin(r.LocalTime().Add(meshca.PodCertificateLifetime)); err != nil {
+			return err
+		}
+	}
+
+	encoded, err := ca.Encode()
+	if err != nil {
+		return err
+	}
 	s.set(certificateKey, meshca.EncodeCertificates(ca.Chain[0]))
-	s.set(privateKeyKey, keyText)
+	s.set(privateKeyKey, encoded.PrivateKey)
 	s.set(chainKey, issued.Chain)
 	s.set(hubRootsKey, roots)
 	s.annotate(version, issuedAt(ca.Chain[0]).Add(renewAfter))
+	return r.writeWithRoots(ctx, s, observed)
+}
+
+func (r *Renewer) writeWithRoots(ctx context.Context, s secret, observed *intent.ClusterFacts) error {
+	if err := s.setRoots(observed, r.LocalTime()); err != nil {
+		return err
+	}
 	return r.write(ctx, s)
 }
 
@@ -136,10 +211,8 @@ func (r *Renewer) mustPushFirst(s secret, root *x509.Certificate, observed *inte
 	if current == nil || r.LocalTime().After(current.NotAfter) {
 		return false
 	}
-	loaded := cmp.Or(observed.Kubernetes, &intent.KubernetesFacts{}).Roots
-	isLoaded := func(c *x509.Certificate) bool { return slices.Contains(loaded, meshca.Fingerprint(c)) }
 	pushesRoots := slices.ContainsFunc(observed.Meshes, func(m intent.MeshFacts) bool { return m.PushesRoots })
-	return pushesRoots && isLoaded(meshca.Root(s.get(chainKey))) && !isLoaded(root)
+	return pushesRoots && hasLoaded(observed, meshca.Root(s.get(chainKey))) && !hasLoaded(observed, root)
 }
 
 // awaitsRoot reports whether the last renewal has stored a root that istiod has yet to load.
@@ -165,7 +238,7 @@ func checkValidity(current *x509.Certificate, chain []*x509.Certificate, now tim
 // current is empty if the cluster has no CA yet.
 func checkTrustDomain(current []*x509.Certificate, next *x509.Certificate, observed *intent.ClusterFacts) error {
 	isPermitted := func(m intent.MeshFacts) bool { return slices.Contains(next.PermittedURIDomains, m.TrustDomain) }
-	isChanged := len(current) > 0 && !slices.Equal(current[0].PermittedURIDomains, next.PermittedURIDomains)
+	isChanged := len(current) > 0 && !hasSameTrustDomain(current[0], next)
 	if !isChanged || slices.ContainsFunc(observed.Meshes, isPermitted) {
 		return nil
 	}
@@ -210,7 +283,6 @@ func (r *Renewer) write(ctx context.Context, s secret) error {
 	if extra := strings.TrimSpace(s.get(extraRootsKey)); extra != "" && meshca.Certificates(extra) == nil {
 		return fmt.Errorf("key %s in the cacerts Secret must contain certificates in PEM format", extraRootsKey)
 	}
-	s.set(rootsKey, s.wantedRoots())
 	_, err := r.Secrets.Update(ctx, s.Unstructured, metav1.UpdateOptions{})
 	return err
 }

@@ -30,6 +30,9 @@ const (
 	// example while an existing mesh is joining the fleet.
 	hubRootsKey   = "hub-roots.pem"
 	extraRootsKey = "extra-roots.pem"
+
+	// In a cluster with ztunnel, rootsKey also contains some of the twins in this key.
+	twinsKey = "twins.pem"
 )
 
 // secret wraps the cacerts Secret.
@@ -86,14 +89,16 @@ func (s secret) isDue(version string, running []string, now time.Time) bool {
 	return err != nil || now.After(renewAt) || slices.ContainsFunc(running, isMissing)
 }
 
-func (s secret) wantedRoots() string { return joinRoots(s.get(hubRootsKey), s.get(extraRootsKey)) }
-
-func (s secret) facts() *intent.MeshCAFacts {
+func (s secret) facts(observed *intent.ClusterFacts) *intent.MeshCAFacts {
 	c := s.certificate()
 	if c == nil {
 		return &intent.MeshCAFacts{}
 	}
-	return &intent.MeshCAFacts{Version: s.GetAnnotations()[versionAnnotation], IssuedAt: issuedAt(c), ExpiresAt: c.NotAfter}
+	facts := &intent.MeshCAFacts{Version: s.GetAnnotations()[versionAnnotation], IssuedAt: issuedAt(c), ExpiresAt: c.NotAfter}
+	if twin := s.currentTwin(); twin != nil && hasLoaded(observed, twin) {
+		facts.Twin = meshca.Fingerprint(twin)
+	}
+	return facts
 }
 
 func issuedAt(c *x509.Certificate) time.Time { return c.NotBefore.Add(meshca.Backdate) }
