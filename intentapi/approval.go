@@ -42,18 +42,17 @@ func approveExpectedAgents(r *request) (*rest.Response, error) {
 
 // readExpectedAgents returns the agents in the request's body, without repetitions.
 func (r *request) readExpectedAgents() (expected []response.ExpectedAgent, _ error) {
-	body, err := r.ReadForm("ApprovalRequest")
-	if err != nil {
+	var body struct {
+		Agents []response.ExpectedAgent `json:"agents"`
+	}
+	if err := r.ReadForm("ApprovalRequest", &body); err != nil {
 		return nil, err
 	}
 	isListed := map[response.ExpectedAgent]bool{}
-	for i, item := range body["agents"].([]any) {
-		fields := item.(map[string]any)
+	for i, agent := range body.Agents {
 		at := fmt.Sprint("/agents/", i)
-		agent := response.ExpectedAgent{
-			Cluster: intent.FullClusterName(fields["cluster"].(string)),
-			Key:     strings.ToLower(fields["key"].(string)),
-		}
+		agent.Cluster = intent.FullClusterName(agent.Cluster)
+		agent.Key = strings.ToLower(agent.Key)
 		switch {
 		case intent.ParseClusterName(agent.Cluster) == "":
 			return nil, problem.Malformed(field.Violation{Field: at + "/cluster", Message: "must be a cluster such as shop-1"})

@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -58,19 +57,11 @@ func postReport(r *request) (*rest.Response, error) {
 // readReport converts the report in the request body to its stored form.
 func (r *request) readReport() (intent.InstallerStatus, error) {
 	next := intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{At: r.CommandTime()}}
-	body, err := r.ReadForm("BundleReport")
-	if err != nil {
-		return next, err
-	}
-	text, err := json.Marshal(body)
-	if err != nil {
-		return next, err
-	}
 	var report response.BundleReport
-	if err := json.Unmarshal(text, &report); errors.As(err, new(*time.ParseError)) {
+	if err := r.ReadForm("BundleReport", &report); errors.As(err, new(*time.ParseError)) {
 		return next, problem.Malformed(field.Violation{Field: "/repairs", Message: "times must be in RFC 3339 format"})
 	} else if err != nil {
-		return next, problem.Malformed(field.Violation{Field: "/revision", Message: "must be a non-negative integer that fits in 64 bits"})
+		return next, err
 	}
 	next.Revision = report.Revision
 	next.Repairs = report.Repairs

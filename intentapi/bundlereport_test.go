@@ -26,6 +26,15 @@ func (s *server) reportBundle(status int, cluster string, b sentBundle, objects 
 	s.must(status, "POST", urlOf(cluster)+"/reports", `{"revision":`+b.revision+`,"hash":`+b.hash+`,"objects":[`+objects+`]}`)
 }
 
+func TestReportWithWrongTime(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	body := s.must(400, "POST", urlOf(edge1)+"/reports", `{"revision":1,"hash":"0","objects":[],"repairs":[{"kind":"Namespace","name":"shop","at":"noon"}]}`).body
+	if !strings.Contains(body, "repairs") || !strings.Contains(body, "RFC 3339") {
+		t.Errorf("the rejection is %s", body)
+	}
+}
+
 // TestReportAcknowledgesOnlyASentBundle has an installer report bundles that it never received, during a rollout.
 func TestReportAcknowledgesOnlyASentBundle(t *testing.T) {
 	s, issuer := startWithAccess(t)

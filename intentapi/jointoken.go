@@ -38,13 +38,22 @@ const (
 	tokenMemory   = 24 * time.Hour
 )
 
+// joinTokenOptions is the spec of a request for a join token.
+type joinTokenOptions struct {
+	ValidFor      *string `json:"validFor"`
+	Replace       bool    `json:"replace"`
+	ExistingIstio bool    `json:"existingIstio"` // only when a cluster is added
+}
+
 // createJoinToken creates a token that lets one agent join as a registered cluster.
 func createJoinToken(r *request) (*rest.Response, error) {
-	body, err := r.ReadForm("JoinTokenRequest")
-	if err != nil {
+	var body struct {
+		Spec joinTokenOptions `json:"spec"`
+	}
+	if err := r.ReadForm("JoinTokenRequest", &body); err != nil {
 		return nil, err
 	}
-	expiresAt, err := r.readExpiry(body, defaultTokenLifetime, maxTokenLifetime)
+	expiresAt, err := r.expiryOf(body.Spec.ValidFor, defaultTokenLifetime, maxTokenLifetime)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +61,7 @@ func createJoinToken(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.keepsAgent(cluster, body) {
+	if !body.Spec.Replace && r.hasWorkingAgent(cluster) {
 		return nil, intent.Errorf(intent.Conflict,
 			"an agent of cluster %s is connected, and the agent that uses a new token will replace it: if you intend that, add --replace, or set spec.replace",
 			cluster.ShortClusterName())
@@ -68,28 +77,30 @@ func createJoinToken(r *request) (*rest.Response, error) {
 // addCluster registers a cluster or completes its record, and returns its join script. The script has a new join token,
 // unless the cluster keeps its agent.
 func addCluster(r *request) (*rest.Response, error) {
-	body, err := r.ReadForm("AddClusterRequest")
+	var body struct {
+		Cluster map[string]any   `json:"cluster"`
+		Spec    joinTokenOptions `json:"spec"`
+	}
+	if err := r.ReadForm("AddClusterRequest", &body); err != nil {
+		return nil, err
+	}
+	expiresAt, err := r.expiryOf(body.Spec.ValidFor, defaultTokenLifetime, maxTokenLifetime)
 	if err != nil {
 		return nil, err
 	}
-	expiresAt, err := r.readExpiry(body, defaultTokenLifetime, maxTokenLifetime)
-	if err != nil {
-		return nil, err
-	}
-	record, err := r.readNewCluster(body["cluster"])
+	record, err := r.readNewCluster(body.Cluster)
 	if err != nil {
 		return nil, err
 	}
 	if len(r.AgentHubs) == 0 {
 		return nil, errNoAgentHubs
 	}
-	keepsAgent := r.keepsAgent(record.Path, body)
-	options, _ := body["spec"].(map[string]any)
-	hasIstio := options["existingIstio"] == true
+	keepsAgent := !body.Spec.Replace && r.hasWorkingAgent(record.Path)
+	hasIstio := body.Spec.ExistingIstio
 
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		stored := r.State.Get(record.Path)
-		if err := checkSameRecord(stored, record, body["cluster"]); err != nil {
+		if err := checkSameRecord(stored, record, body.Cluster); err != nil {
 			return nil, nil, err
 		}
 		answer := &response.JoinToken{Cluster: record.Path.ClusterName()}
@@ -132,10 +143,9 @@ func addCluster(r *request) (*rest.Response, error) {
 	})
 }
 
-// keepsAgent reports whether the use of a new token would disconnect a working agent, and body does not permit that.
-func (r *request) keepsAgent(cluster intent.Path, body map[string]any) bool {
-	spec, _ := body["spec"].(map[string]any)
-	if spec["replace"] == true || !r.State.HasJoinedAgent(cluster) || r.State.IsShutOut(cluster) {
+// hasWorkingAgent reports whether the use of a new token would disconnect an agent.
+func (r *request) hasWorkingAgent(cluster intent.Path) bool {
+	if !r.State.HasJoinedAgent(cluster) || r.State.IsShutOut(cluster) {
 		return false
 	}
 	return r.Delivery.IsAgentConnected(r.Context, r.State, cluster)
@@ -143,7 +153,7 @@ func (r *request) keepsAgent(cluster intent.Path, body map[string]any) bool {
 
 // checkSameRecord returns an error if a request to add a cluster states a label or a field that differs in the stored
 // record, which may be nil. requested is the decoded form of body, and includes defaults.
-func checkSameRecord(stored, requested *intent.Object, body any) error {
+func checkSameRecord(stored, requested *intent.Object, body map[string]any) error {
 	if stored == nil {
 		return nil
 	}
@@ -154,8 +164,7 @@ func checkSameRecord(stored, requested *intent.Object, body any) error {
 		}
 	}
 
-	record, _ := body.(map[string]any)
-	stated, _ := record["spec"].(map[string]any)
+	stated, _ := body["spec"].(map[string]any)
 	before, after := encodeFields(stored.ClusterSpec()), encodeFields(requested.ClusterSpec())
 	for name := range stated {
 		if !bytes.Equal(before[name], after[name]) {
@@ -194,7 +203,7 @@ func warnOfLocalHub(hubs []string) []warning.Warning {
 }
 
 // readNewCluster returns the record of the cluster in the request's URL. body may be nil.
-func (r *request) readNewCluster(body any) (*intent.Object, error) {
+func (r *request) readNewCluster(body map[string]any) (*intent.Object, error) {
 	p, err := r.Path()
 	if err != nil {
 		return nil, err
@@ -218,13 +227,11 @@ func (r *request) invitation(ca *access.CA, token *response.JoinToken, source v1
 	return in
 }
 
-// readExpiry returns a token's expiry time from spec.validFor in body. lifetime is the default, and most is the
-// maximum.
-func (r *request) readExpiry(body map[string]any, lifetime, most time.Duration) (time.Time, error) {
-	spec, _ := body["spec"].(map[string]any)
-	if text, ok := spec["validFor"].(string); ok {
+// expiryOf returns when a token with the given spec.validFor expires. lifetime is the default, and most is the maximum.
+func (r *request) expiryOf(validFor *string, lifetime, most time.Duration) (time.Time, error) {
+	if validFor != nil {
 		var err error
-		if lifetime, err = time.ParseDuration(text); err != nil || lifetime < time.Second || lifetime > most {
+		if lifetime, err = time.ParseDuration(*validFor); err != nil || lifetime < time.Second || lifetime > most {
 			return time.Time{}, &intent.Error{
 				Kind:   intent.Invalid,
 				Detail: "the request for a join token is invalid",

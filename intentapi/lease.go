@@ -44,11 +44,14 @@ func putLease(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	body, err := r.ReadForm("Lease")
-	if err != nil {
+	var body struct {
+		Holder   string `json:"holder"`
+		Duration string `json:"duration"`
+	}
+	if err := r.ReadForm("Lease", &body); err != nil {
 		return nil, err
 	}
-	lease := intent.Lease{Name: p.Name(), Holder: body["holder"].(string), Duration: body["duration"].(string)}
+	lease := intent.Lease{Name: p.Name(), Holder: body.Holder, Duration: body.Duration}
 	if err := lease.Validate(); err != nil {
 		return nil, err
 	}

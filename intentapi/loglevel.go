@@ -17,8 +17,10 @@ func getLogLevel(r *request) (*rest.Response, error) {
 
 // putLogLevel changes the lowest level that this node logs, until it restarts.
 func putLogLevel(r *request) (*rest.Response, error) {
-	body, err := r.ReadForm("LogLevel")
-	if err != nil {
+	var body struct {
+		Level string `json:"level"`
+	}
+	if err := r.ReadForm("LogLevel", &body); err != nil {
 		return nil, err
 	}
 	if err := r.AuthorizeLatest(); err != nil {
@@ -26,7 +28,7 @@ func putLogLevel(r *request) (*rest.Response, error) {
 	}
 	level, isKnown := map[string]slog.Level{
 		"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "error": slog.LevelError,
-	}[body["level"].(string)]
+	}[body.Level]
 	if !isKnown {
 		return nil, problem.Malformed(field.Violation{Field: "/level", Message: "must be debug, info, warn or error"})
 	}

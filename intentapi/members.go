@@ -29,14 +29,16 @@ func listMembers(r *request) (*rest.Response, error) {
 }
 
 func inviteMember(r *request) (*rest.Response, error) {
-	body, err := r.ReadForm("Invitation")
-	if err != nil {
+	var body struct {
+		Address string `json:"address"`
+	}
+	if err := r.ReadForm("Invitation", &body); err != nil {
 		return nil, err
 	}
 	if err := r.AuthorizeLatest(); err != nil {
 		return nil, err
 	}
-	member, err := r.Members.InviteMember(r.Context, body["address"].(string))
+	member, err := r.Members.InviteMember(r.Context, body.Address)
 	if err = r.RecordOutcome(0, err); err != nil {
 		return nil, err
 	}

@@ -69,21 +69,23 @@ func finishRotation(r *request) (*rest.Response, error) {
 // advanceRotation performs the next step of a root rotation, unless a cluster blocks it. If isNext returns
 // false, it fails with the message otherwise.
 func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASpec) bool) (*rest.Response, error) {
-	body, err := r.ReadForm("RotationStep")
-	if err != nil {
+	var body struct {
+		LeaveBehind   []string `json:"leaveBehind"`
+		PodsRestarted bool     `json:"podsRestarted"`
+	}
+	if err := r.ReadForm("RotationStep", &body); err != nil {
 		return nil, err
 	}
-	names, _ := body["leaveBehind"].([]any)
 	isLeftBehind := map[intent.Path]bool{}
-	for _, name := range names {
-		cluster := intent.ParseClusterName(intent.FullClusterName(name.(string)))
+	for _, name := range body.LeaveBehind {
+		cluster := intent.ParseClusterName(intent.FullClusterName(name))
 		if cluster == "" || r.State.Get(cluster) == nil {
-			return nil, intent.Errorf(intent.Invalid, "cannot leave %q behind: cluster not found", field.Clip(name.(string)))
+			return nil, intent.Errorf(intent.Invalid, "cannot leave %q behind: cluster not found", field.Clip(name))
 		}
 		isLeftBehind[cluster] = true
 	}
 	settledBefore := r.Now().Add(-meshca.PodCertificateLifetime)
-	if body["podsRestarted"] == true {
+	if body.PodsRestarted {
 		settledBefore = r.Now().Add(access.MaxAgentClockSkew)
 	}
 
@@ -113,14 +115,17 @@ var errStoreNotEncrypted = intent.Errorf(intent.Conflict,
 
 // readIssuingCA returns the validated CA in the request's body, without any other PEM blocks.
 func (r *request) readIssuingCA() (intent.IssuingCA, error) {
-	body, err := r.ReadForm("IssuingCA")
-	if err != nil {
+	var body struct {
+		Chain      string `json:"chain"`
+		PrivateKey string `json:"privateKey"`
+	}
+	if err := r.ReadForm("IssuingCA", &body); err != nil {
 		return intent.IssuingCA{}, err
 	}
 	if !r.IsStoreEncrypted() {
 		return intent.IssuingCA{}, errStoreNotEncrypted
 	}
-	ca, err := meshca.Parse(body["chain"].(string), body["privateKey"].(string))
+	ca, err := meshca.Parse(body.Chain, body.PrivateKey)
 	if err == nil {
 		err = ca.ValidateIssuingCA(r.Now())
 	}

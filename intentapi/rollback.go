@@ -28,11 +28,13 @@ func rollBack(r *request) (*rest.Response, error) {
 	} else if cascade && p.Kind() != intent.KindGroup && p.Kind() != intent.KindService {
 		return nil, rest.InvalidParameter("cascade", "is only supported for groups")
 	}
-	body, err := r.ReadForm("Rollback")
-	if err != nil {
+	var body struct {
+		To any `json:"to"` // a revision as a number or a string, or a time
+	}
+	if err := r.ReadForm("Rollback", &body); err != nil {
 		return nil, err
 	}
-	restore, err := r.findRollback(p, fmt.Sprint(body["to"]), cascade || p.Kind() == intent.KindService)
+	restore, err := r.findRollback(p, fmt.Sprint(body.To), cascade || p.Kind() == intent.KindService)
 	if err != nil {
 		return nil, rest.LocateViolations(err, "")
 	}

@@ -20,31 +20,41 @@ const (
 	maxSharedTokenLifetime     = 90 * 24 * time.Hour
 )
 
+type sharedTokenRequest struct {
+	Spec struct {
+		Provider          string            `json:"provider"`
+		Region            string            `json:"region"`
+		Zone              string            `json:"zone"`
+		TrustDomainSuffix string            `json:"trustDomainSuffix"`
+		Labels            map[string]string `json:"labels"`
+		ValidFor          *string           `json:"validFor"`
+	} `json:"spec"`
+}
+
 // createSharedToken creates a token with which many clusters can request to join, and returns it with the join
 // script.
 func createSharedToken(r *request) (*rest.Response, error) {
-	body, err := r.ReadForm("SharedTokenRequest")
+	var body sharedTokenRequest
+	if err := r.ReadForm("SharedTokenRequest", &body); err != nil {
+		return nil, err
+	}
+	expiresAt, err := r.expiryOf(body.Spec.ValidFor, defaultSharedTokenLifetime, maxSharedTokenLifetime)
 	if err != nil {
 		return nil, err
 	}
-	fields := body["spec"].(map[string]any)
-	spec := &intent.SharedTokenSpec{Provider: fields["provider"].(string)}
-	spec.Region, _ = fields["region"].(string)
-	spec.Zone, _ = fields["zone"].(string)
-	suffix, _ := fields["trustDomainSuffix"].(string)
-	spec.TrustDomainSuffix = cmp.Or(suffix, r.State.Settings().HostSuffix)
-	spec.MeshCA = v1.CAFromCluster
+	spec := &intent.SharedTokenSpec{
+		Provider:          body.Spec.Provider,
+		Region:            body.Spec.Region,
+		Zone:              body.Spec.Zone,
+		TrustDomainSuffix: cmp.Or(body.Spec.TrustDomainSuffix, r.State.Settings().HostSuffix),
+		MeshCA:            v1.CAFromCluster,
+		ExpiresAt:         expiresAt,
+	}
 	if r.State.MeshCA() != nil {
 		spec.MeshCA = v1.CAFromHub
 	}
-	if labels, _ := fields["labels"].(map[string]any); len(labels) > 0 {
-		spec.Labels = map[string]string{}
-		for key, value := range labels {
-			spec.Labels[key], _ = value.(string)
-		}
-	}
-	if spec.ExpiresAt, err = r.readExpiry(body, defaultSharedTokenLifetime, maxSharedTokenLifetime); err != nil {
-		return nil, err
+	if len(body.Spec.Labels) > 0 {
+		spec.Labels = body.Spec.Labels
 	}
 	token, id, hash := access.NewSharedToken(spec.Provider)
 	spec.Hash = hash

@@ -24,16 +24,18 @@ func acceptImplied(r *Request) (*rest.Response, error) {
 	if err := r.AuthorizeLatest(); err != nil {
 		return nil, err
 	}
-	body, err := r.ReadForm("ImpliedResource")
-	if err != nil {
+	var body struct {
+		Metadata any `json:"metadata"`
+	}
+	if err := r.ReadForm("ImpliedResource", &body); err != nil {
 		return nil, err
 	}
-	return impliedResponse(body), nil
+	return impliedResponse(body.Metadata), nil
 }
 
-func impliedResponse(body map[string]any) *rest.Response {
+func impliedResponse(metadata any) *rest.Response {
 	return &rest.Response{Status: http.StatusCreated, Body: impliedResource{
-		Metadata: body["metadata"], Warnings: []string{"nothing was stored, because Meshwright needs no object for this resource; it exists implicitly while it contains other objects"},
+		Metadata: metadata, Warnings: []string{"nothing was stored, because Meshwright needs no object for this resource; it exists implicitly while it contains other objects"},
 	}}
 }
 

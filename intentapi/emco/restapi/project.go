@@ -15,7 +15,8 @@ func createProject(r *Request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if members, _ := body.(map[string]any); members["spec"] != nil {
+	members, _ := body.(map[string]any)
+	if members["spec"] != nil {
 		if err := r.RequireAdmin(); err != nil {
 			return nil, err
 		}
@@ -27,7 +28,7 @@ func createProject(r *Request) (*rest.Response, error) {
 	if err := emco.CheckSchema("ImpliedResource", body); err != nil {
 		return nil, err
 	}
-	return impliedResponse(body.(map[string]any)), nil
+	return impliedResponse(members["metadata"]), nil
 }
 
 func getProject(r *Request) (*rest.Response, error) {

@@ -24,6 +24,16 @@ type transactionResult struct {
 	Warnings []string          `json:"warnings,omitempty"`
 }
 
+// An operation is one write of a transaction.
+type operation struct {
+	Method      intent.Method `json:"method"`
+	Path        string        `json:"path"`
+	Body        any           `json:"body"`
+	Cascade     bool          `json:"cascade"`
+	IfMatch     *string       `json:"ifMatch"`
+	IfNoneMatch string        `json:"ifNoneMatch"`
+}
+
 type operationResult struct {
 	Path   string        `json:"path"`
 	Effect intent.Effect `json:"effect"`
@@ -32,11 +42,13 @@ type operationResult struct {
 
 // postTransaction applies a transaction's operations atomically.
 func postTransaction(r *Request) (*rest.Response, error) {
-	body, err := r.ReadForm("Transaction")
-	if err != nil {
+	var body struct {
+		Operations []operation `json:"operations"`
+	}
+	if err := r.ReadForm("Transaction", &body); err != nil {
 		return nil, err
 	}
-	writes, err := r.decodeTransaction(body["operations"].([]any))
+	writes, err := r.decodeTransaction(body.Operations)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +79,7 @@ func postTransaction(r *Request) (*rest.Response, error) {
 
 // decodeTransaction decodes all operations. The error lists all schema violations or, if there are none, all invalid
 // values.
-func (r *Request) decodeTransaction(operations []any) (writes []*emco.Write, _ error) {
+func (r *Request) decodeTransaction(operations []operation) (writes []*emco.Write, _ error) {
 	if len(operations) == 0 || len(operations) > intent.MaxOps {
 		return nil, problem.Malformed(field.Violation{
 			Field:   "/operations",
@@ -76,7 +88,7 @@ func (r *Request) decodeTransaction(operations []any) (writes []*emco.Write, _ e
 	}
 	var form, values []field.Violation
 	for i, item := range operations {
-		w, err := r.decodeOperation(item.(map[string]any))
+		w, err := r.decodeOperation(item)
 		writes = append(writes, w)
 		if err == nil {
 			continue
@@ -105,11 +117,10 @@ func (r *Request) decodeTransaction(operations []any) (writes []*emco.Write, _ e
 
 // decodeOperation decodes one operation that has passed schema validation. The field pointers in its errors are
 // relative to the operation.
-func (r *Request) decodeOperation(item map[string]any) (*emco.Write, error) {
+func (r *Request) decodeOperation(item operation) (*emco.Write, error) {
 	malformed := func(at, message string) error { return problem.Malformed(field.Violation{Field: at, Message: message}) }
-	method := intent.Method(item["method"].(string))
-	url := item["path"].(string)
-	switch _, hasBody := item["body"]; {
+	method := item.Method
+	switch hasBody := item.Body != nil; {
 	case !slices.Contains([]intent.Method{intent.Create, intent.Put, intent.Delete}, method):
 		return nil, malformed("/method", "must be POST, PUT or DELETE")
 	case method == intent.Delete && hasBody:
@@ -118,21 +129,20 @@ func (r *Request) decodeOperation(item map[string]any) (*emco.Write, error) {
 		return nil, malformed("/body", "is missing")
 	}
 
-	w, err := emco.Decode(method, url, item["body"])
+	w, err := emco.Decode(method, item.Path, item.Body)
 	if err != nil {
 		return nil, rest.InMember("/body", err)
 	}
 	if kind := w.Path.Kind(); kind != intent.KindAgentCA && !slices.Contains(intent.Kinds, kind) {
 		return nil, intent.Errorf(intent.Malformed, "%s can be written only by the hub", document.Name(w.Path))
 	}
-	w.Cascade, _ = item["cascade"].(bool)
-	if ifMatch, isSet := item["ifMatch"].(string); isSet {
-		if w.IfMatch, err = rest.ParseIfMatch(ifMatch); err != nil {
+	w.Cascade = item.Cascade
+	if item.IfMatch != nil {
+		if w.IfMatch, err = rest.ParseIfMatch(*item.IfMatch); err != nil {
 			return nil, malformed("/ifMatch", err.Error())
 		}
 	}
-	ifNoneMatch, _ := item["ifNoneMatch"].(string)
-	if w.IfNoneMatch, err = rest.ParseIfNoneMatch(ifNoneMatch); err != nil {
+	if w.IfNoneMatch, err = rest.ParseIfNoneMatch(item.IfNoneMatch); err != nil {
 		return nil, malformed("/ifNoneMatch", err.Error())
 	}
 

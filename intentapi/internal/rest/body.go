@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
@@ -80,17 +82,32 @@ func findMetadata(form *multipart.Reader) (io.Reader, error) {
 	}
 }
 
-// ReadForm reads the request body and validates it against the named OpenAPI schema, which must describe an
-// object.
-func (r *Request) ReadForm(schema string) (map[string]any, error) {
+// ReadForm validates the request body against the named OpenAPI schema, and decodes it into the struct that out points to.
+// A field of type any receives its value as [Request.ReadBody] returns it. Its errors are problems of status 400, 413 and 415,
+// or a *time.ParseError, which does not name its field.
+func (r *Request) ReadForm(schema string, out any) error {
 	body, err := r.ReadBody()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if violations := r.server.document.Check(schema, body); len(violations) > 0 {
-		return nil, problem.Malformed(violations...)
+		return problem.Malformed(violations...)
 	}
-	return body.(map[string]any), nil
+	text, err := json.Marshal(body)
+	if err != nil {
+		return err
+	}
+
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	err = decoder.Decode(out)
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // the schema has checked everything but the range of a number
+		return problem.Malformed(field.Violation{
+			Field:   "/" + strings.ReplaceAll(wrong.Field, ".", "/"),
+			Message: "must be a non-negative integer that fits in 64 bits",
+		})
+	}
+	return err
 }
 
 // DecodeYAML decodes a body that consists of a single YAML document.
