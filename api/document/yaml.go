@@ -30,7 +30,10 @@ func WriteYAML(documents ...map[string]any) ([]byte, error) {
 				node.Content[j+1].Style = 0 // one field per line keeps diffs small
 			}
 		}
-		if err := cmp.Or(encoder.Encode(node), encoder.Close()); err != nil {
+		if err := encoder.Encode(node); err != nil {
+			return nil, err
+		}
+		if err := encoder.Close(); err != nil {
 			return nil, err
 		}
 	}

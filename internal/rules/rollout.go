@@ -75,7 +75,10 @@ func (tx *txn) startRollout(c Command, d *Decision) (err error) {
 		r.Changes = append(r.Changes, change)
 	}
 	r.Projects = intent.ProjectsOf(r.Paths())
-	if err := cmp.Or(checkRolloutSize(&r, d.Unreached, tx.next), tx.makeRoomForRollout(&r)); err != nil {
+	if err := checkRolloutSize(&r, d.Unreached, tx.next); err != nil {
+		return err
+	}
+	if err := tx.makeRoomForRollout(&r); err != nil {
 		return err
 	}
 	return tx.moveRollout(d.Rollout, r, waves.Event{Action: waves.Start, By: c.By})

@@ -201,7 +201,10 @@ func (s *State) Digest(ctx context.Context) (string, error) {
 	hash := sha256.New()
 	encoder := intent.CBOREncoding.NewEncoder(hash)
 	for r := range s.Records() {
-		if err := cmp.Or(ctx.Err(), encoder.Encode(r)); err != nil {
+		if err := ctx.Err(); err != nil {
+			return "", fmt.Errorf("digest the state: %w", err)
+		}
+		if err := encoder.Encode(r); err != nil {
 			return "", fmt.Errorf("digest the state: %w", err)
 		}
 	}

@@ -233,7 +233,10 @@ func (i *issuer) checkBinding(ctx context.Context, c *client.Client, name string
 	if err := i.bind(ctx, c, name, client.WriteOptions{DryRun: true}); err != nil {
 		return err
 	}
-	return cmp.Or(checkNeverBound(ctx, c, name), i.checkProject(ctx, c))
+	if err := checkNeverBound(ctx, c, name); err != nil {
+		return err
+	}
+	return i.checkProject(ctx, c)
 }
 
 // checkNeverBound returns an error if name, which has no role now, had a role binding according to the hub's history.
@@ -245,7 +248,10 @@ func checkNeverBound(ctx context.Context, c *client.Client, name string) error {
 		}
 		var before v1.RoleBindingSpec
 		text, err := json.Marshal(change.Before.Spec)
-		if err := cmp.Or(err, json.Unmarshal(text, &before)); err != nil {
+		if err == nil {
+			err = json.Unmarshal(text, &before)
+		}
+		if err != nil {
 			return fmt.Errorf("read the history of %s: %w", document.Name(change.Path), err)
 		}
 		if slices.Contains(before.Subjects, v1.Subject{User: name}) {

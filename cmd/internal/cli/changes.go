@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -29,8 +28,10 @@ func IsDelivered(kind intent.Kind) bool {
 // that deliver the changes. After it has printed a preview, it returns an error if the write would need confirmation.
 func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error {
 	if result.Preview != nil {
-		return cmp.Or(PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview),
-			UnconfirmedError(result.Preview.NeedsConfirmation))
+		if err := PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview); err != nil {
+			return err
+		}
+		return UnconfirmedError(result.Preview.NeedsConfirmation)
 	}
 	changes := []Change{}
 	if result.Rollout != "" {

@@ -122,7 +122,10 @@ func writePatch(dir string, files map[string][]byte) error {
 		}
 	}
 	for name, content := range files {
-		if err := cmp.Or(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, name), content, 0o644)); err != nil {
+		if err := os.MkdirAll(dir, 0o755); err != nil {
+			return fmt.Errorf("write the patch: %w", err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), content, 0o644); err != nil {
 			return fmt.Errorf("write the patch: %w", err)
 		}
 	}

@@ -1,7 +1,6 @@
 package intentcmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -117,8 +116,10 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return cmp.Or(cli.PrintValue(cmd.OutOrStdout(), format, calls, func(w io.Writer) { writeAppCalls(w, &calls) }),
-					cli.VerdictError(calls.Verdict))
+				if err := cli.PrintValue(cmd.OutOrStdout(), format, calls, func(w io.Writer) { writeAppCalls(w, &calls) }); err != nil {
+					return err
+				}
+				return cli.VerdictError(calls.Verdict)
 			}
 			e, err := c.Why(cmd.Context(), q)
 			if err != nil {

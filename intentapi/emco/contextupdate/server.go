@@ -179,7 +179,10 @@ func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateR
 		if group != app.group {
 			return nil
 		}
-		return cmp.Or(app.addTo(spec, false), checkTrafficGroup(st, group, req.GetIntentName()))
+		if err := app.addTo(spec, false); err != nil {
+			return err
+		}
+		return checkTrafficGroup(st, group, req.GetIntentName())
 	})
 	if err != nil {
 		return "", err
