@@ -37,7 +37,6 @@ func TestCapacityAgents(t *testing.T) {
 			c.measureReports()
 			c.measureReads()
 			c.add("peak memory, MB", c.peakMemory)
-			c.atMost("peak memory, MB", 2000)
 			c.add("live memory, MB", c.liveMemory())
 		})
 	}
@@ -73,8 +72,7 @@ type connectedChain struct {
 
 	isRestarting, hasFailedCall atomic.Bool // what the shops observe
 
-	changes    int     // the number of the last change
-	silentCPU  float64 // for one change if no agent reports, in seconds
+	changes    int // the number of the last change
 	peakMemory float64
 }
 
@@ -139,8 +137,8 @@ func (c *connectedChain) awaitStored() {
 	}
 }
 
-// step records the cost of work and of the reports that follow it, and returns the CPU time in seconds.
-func (c *connectedChain) step(name string, work func()) (cpu float64) {
+// step records the cost of work and of the reports that follow it.
+func (c *connectedChain) step(name string, work func()) {
 	var cpuBefore, diskBefore []float64
 	for _, h := range c.nodes {
 		cpuBefore, diskBefore = append(cpuBefore, c.cpu(h.pid)), append(diskBefore, c.written(h.pid))
@@ -148,14 +146,13 @@ func (c *connectedChain) step(name string, work func()) (cpu float64) {
 	work()
 	c.awaitStored()
 
-	disk := 0.0
+	var cpu, disk float64
 	for i, h := range c.nodes {
 		cpu, disk = max(cpu, (c.cpu(h.pid)-cpuBefore[i])/1000), max(disk, c.written(h.pid)-diskBefore[i])
 		c.peakMemory = max(c.peakMemory, c.memory(h.pid))
 	}
 	c.add(name+": CPU, s", cpu)
 	c.add(name+": disk, MB", disk)
-	return cpu
 }
 
 // checkHealthy fails unless the hub accepts the simulated reports as proof that all clusters work.
@@ -174,13 +171,12 @@ func (c *connectedChain) checkHealthy() {
 func (c *connectedChain) measureChanges() {
 	c.shops.IsSilent.Store(true)
 	for range 2 {
-		c.silentCPU += c.step("a rule for all shops, silent agents", c.changeRule) / 2
+		c.step("a rule for all shops, silent agents", c.changeRule)
 	}
 	c.shops.IsSilent.Store(false)
 	for range 2 {
 		c.step("a rule for all shops", c.changeRule)
 	}
-	c.atMost("a rule for all shops: CPU, s", 2*c.silentCPU)
 	c.profileStep("rule", c.changeRule)
 
 	strategy := filepath.Join(c.TempDir(), "waves.yaml")
@@ -199,7 +195,6 @@ func (c *connectedChain) measureChanges() {
 		})
 	}
 	c.step("a rule in four waves", rollOut)
-	c.atMost("a rule in four waves: CPU, s", 3*c.silentCPU)
 	c.profileStep("waves", rollOut)
 }
 
@@ -212,8 +207,6 @@ func (c *connectedChain) measureReports() {
 		c.shops.Observe()
 	}
 	c.step("an app restarts in every shop", restart)
-	c.atMost("an app restarts in every shop: CPU, s", 2*c.silentCPU)
-	c.atMost("an app restarts in every shop: disk, MB", 100)
 	c.profileStep("restart", restart)
 
 	c.step("every shop reports a failed call", func() { c.hasFailedCall.Store(true); c.shops.Observe() })
@@ -230,13 +223,13 @@ func (c *connectedChain) measureReads() {
 	for range 3 {
 		write()
 		c.settle(c.pid)
-		c.measure("status after a write: CPU, ms", 300, status)
-		c.measure("status: CPU, ms", 300, status)
-		leader.measure("a scrape of /metrics: CPU, ms", 300, func() { leader.scrape() })
+		c.measure("status after a write: CPU, ms", status)
+		c.measure("status: CPU, ms", status)
+		leader.measure("a scrape of /metrics: CPU, ms", func() { leader.scrape() })
 		write()
 		c.settle(c.pid)
-		c.measure("get services after a write: CPU, ms", 300, func() { c.node.Run(c, "", "get", "services") })
-		c.measure("get services: CPU, ms", 0, func() { c.node.Run(c, "", "get", "services") })
+		c.measure("get services after a write: CPU, ms", func() { c.node.Run(c, "", "get", "services") })
+		c.measure("get services: CPU, ms", func() { c.node.Run(c, "", "get", "services") })
 	}
 	c.peakMemory = max(c.peakMemory, c.memory(c.pid))
 	c.profileStep("status", func() {

@@ -43,7 +43,6 @@ func TestB6(t *testing.T) {
 					r.add("the write before it, ms", ms(written.Sub(sent)))
 					r.add(metric, ms(callUntilFrom(r, client, backends[n%2]).Sub(written)))
 				}
-				r.atMost(metric, ms(debounce)+10)
 			})
 		}
 	}

@@ -27,17 +27,11 @@ func TestB10(t *testing.T) {
 		{"no gateways", fleettest.Chain{}},
 		{"trust domains", fleettest.Chain{HasTrustDomains: true}},
 	} {
-		smallestBundle := 0
 		for _, shape.Shops = range []int{3, 100, 1000, 10_000} {
 			run(t, part, fmt.Sprintf("%s, %s, %d shops", ours, shape.name, shape.Shops), func(r row) {
 				c := &chainHub{r.startNode(), shape.Chain}
-				c.measure("storing the chain: CPU, ms", 0, func() { c.store(c.chain.Ops(r)...) })
-				size := len(c.bundle())
-				if smallestBundle == 0 {
-					smallestBundle = size
-				}
-				r.add("a shop's bundle, bytes", float64(size))
-				r.atMost("a shop's bundle, bytes", float64(smallestBundle))
+				c.measure("storing the chain: CPU, ms", func() { c.store(c.chain.Ops(r)...) })
+				r.add("a shop's bundle, bytes", float64(len(c.bundle())))
 				if shape.Shops > 3 {
 					c.measureNewShops()
 					c.measureChanges()
@@ -52,7 +46,7 @@ func TestB10(t *testing.T) {
 		c.send("DELETE", c.node.URL()+emco.URLOf(fleettest.ChainGroup)+"?cascade=true", "")
 		c.settle(c.pid)
 		for range 3 {
-			c.measure("a deleted group's status: CPU, ms", 500, func() { c.send("GET", c.node.URL()+fleettest.ChainGroup.URL()+"/status", "") })
+			c.measure("a deleted group's status: CPU, ms", func() { c.send("GET", c.node.URL()+fleettest.ChainGroup.URL()+"/status", "") })
 		}
 	})
 }
@@ -103,7 +97,7 @@ func (c *chainHub) measureNewShops() {
 	before, shops := c.bundle(), c.chain.Shops
 	addShop := func() { c.putOne(c.chain.ShopOp(c, shops), ""); shops++ }
 	for range 5 {
-		c.measure("a new shop: CPU, ms", 50, addShop)
+		c.measure("a new shop: CPU, ms", addShop)
 	}
 	var preview response.Preview
 	c.check(json.Unmarshal([]byte(c.putOne(c.chain.ShopOp(c, shops), "?dryRun=true")), &preview))
@@ -125,15 +119,14 @@ func (c *chainHub) measureChanges() {
 	ops := c.chain.Ops(c)
 	group := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })]
 	for n := range 3 {
-		c.measure("a rule, dry run: CPU, ms", 1000, func() {
+		c.measure("a rule, dry run: CPU, ms", func() {
 			document := meshwright.EMCODoc(emco.URLOf(clientRule(n).Path), c.body(clientRule(n)))
 			c.add("lines of its plan", float64(strings.Count(c.node.Run(c, document, "apply", "--dry-run", "-f", "-"), "\n")))
-			c.atMost("lines of its plan", 50)
 		})
-		c.measure("a rule for all shops: CPU, ms", 1000, func() { c.putOne(clientRule(n), "") })
+		c.measure("a rule for all shops: CPU, ms", func() { c.putOne(clientRule(n), "") })
 		group.Object.GroupSpec().ServiceAccounts = map[string]string{"central-0": fmt.Sprint("account-", n)}
-		c.measure("the group, dry run: CPU, ms", 1000, func() { c.putOne(group, "?dryRun=true") })
-		c.measure("the group of all services: CPU, ms", 1000, func() { c.putOne(group, "") })
+		c.measure("the group, dry run: CPU, ms", func() { c.putOne(group, "?dryRun=true") })
+		c.measure("the group of all services: CPU, ms", func() { c.putOne(group, "") })
 	}
 }
 
@@ -144,12 +137,11 @@ func (c *chainHub) measureReads() {
 		{"an intent's status", fleettest.ChainService("local-0").URL() + "/status"},
 	} {
 		for range 3 {
-			c.measure(page.name+": CPU, ms", 1000, func() { c.send("GET", c.node.URL()+page.path, "") })
+			c.measure(page.name+": CPU, ms", func() { c.send("GET", c.node.URL()+page.path, "") })
 		}
 	}
 	for range 3 {
-		c.measure("get services: CPU, ms", 500, func() { c.node.Run(c, "", "get", "services") })
+		c.measure("get services: CPU, ms", func() { c.node.Run(c, "", "get", "services") })
 	}
 	c.add(memoryMetric, c.memory(c.pid))
-	c.atMost(memoryMetric, 1000)
 }

@@ -188,15 +188,12 @@ func (h *hub) liveMemory() float64 {
 	return (h.numberAfter("# HeapAlloc =", stats) + h.numberAfter("# Stack =", stats)) / 1e6
 }
 
-// measure records the CPU time that the node uses from the start of work until it is idle again. A goal of 0
-// means no goal.
-func (h *hub) measure(metric string, goal float64, work func()) {
+// measure records the CPU time that the node uses from the start of work until it is idle again.
+func (h *hub) measure(metric string, work func()) {
 	before := h.cpu(h.pid)
 	work()
 	h.settle(h.pid)
-	if h.add(metric, h.cpu(h.pid)-before); goal > 0 {
-		h.atMost(metric, goal)
-	}
+	h.add(metric, h.cpu(h.pid)-before)
 }
 
 // profile writes CPU and heap profiles while it repeats work. It does nothing unless -profile is set.

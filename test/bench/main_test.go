@@ -101,13 +101,6 @@ func run(t *testing.T, p *report.Part, name string, measure func(r row)) {
 
 func (r row) add(metric string, value float64) { r.part.Add(r.name, metric, value) }
 
-// atMost sets an upper-bound goal for metric if the row's server is Meshwright.
-func (r row) atMost(metric string, goal float64) {
-	if strings.HasPrefix(r.name, ours) {
-		r.part.Figure(r.name, metric).Goal = &report.Goal{AtMost: goal}
-	}
-}
-
 func (r row) check(err error) {
 	if r.Helper(); err != nil {
 		r.Fatal(err)

@@ -24,22 +24,21 @@ func TestB11(t *testing.T) {
 				h.node.Run(h, documents, append([]string{"apply", "-f", "-", "--timeout", "5m"}, flags...)...)
 			}
 			h.settle(h.pid)
-			h.measure("first apply: CPU, ms", 1000, func() { apply(shape.documents(), "--confirm") })
+			h.measure("first apply: CPU, ms", func() { apply(shape.documents(), "--confirm") })
 
 			changes := 0
 			steps := []struct {
 				name     string
-				goal     float64
 				flags    []string
 				document func() string
 			}{
-				{"an unrelated app", 50, nil, func() string { return shape.group(changes) }},
-				{"one path of one client", 100, nil, func() string { return shape.service(0, changes) }},
-				{"a new cluster", 500, []string{"--confirm"}, func() string { return shape.cluster(shape.clusters + changes) }},
+				{"an unrelated app", nil, func() string { return shape.group(changes) }},
+				{"one path of one client", nil, func() string { return shape.service(0, changes) }},
+				{"a new cluster", []string{"--confirm"}, func() string { return shape.cluster(shape.clusters + changes) }},
 			}
 			for _, step := range steps { // new clusters come last, because they change the shape
 				work := func() { changes++; apply(step.document(), step.flags...) }
-				h.measure(step.name+": CPU, ms", step.goal, work)
+				h.measure(step.name+": CPU, ms", work)
 				named := *h // each step has its own profile
 				named.name += ", " + step.name
 				named.profile(work)

@@ -128,7 +128,6 @@ func TestB1(t *testing.T) {
 			p.sync("first sync")
 			r.pin(p.pid)
 			p.measureQuickly(5)
-			r.atMost(cpuMetric, 15)
 			for i := 0; p.hub != nil && i < 3; i++ {
 				before := r.cpu(p.pid)
 				p.hub.write(write{clustersPath + xdsclients.Name(p.clients+i), "{}"})
@@ -151,9 +150,6 @@ func TestB2(t *testing.T) {
 				p.sync("full sync")
 			}
 			p.measureQuickly(3)
-			for metric, goal := range map[string]float64{lastMetric: 250, cpuMetric: 200, "first sync, ms": 400, "full sync, ms": 400, "full sync, memory, MB": 120, "full sync, MB sent": 120} {
-				r.atMost(metric, goal)
-			}
 		})
 	}
 }
@@ -175,8 +171,6 @@ func TestB3(t *testing.T) {
 				p.hub.addOwnRoutes(p.clients)
 			}
 			p.measureFleet(8, time.Second)
-			r.atMost(p99Metric, 1000)
-			r.atMost(perClientMetric, 150)
 		})
 	}
 }

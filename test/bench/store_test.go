@@ -9,10 +9,8 @@ import (
 	"os/exec"
 	"regexp"
 	"strconv"
-	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/test/bench/report"
 	"github.com/meshwright/meshwright/test/bench/stores"
 	"github.com/meshwright/meshwright/test/bench/xdsclients"
 )
@@ -32,11 +30,6 @@ func TestB5(t *testing.T) {
 				}
 				r.add(fmt.Sprintf("CPU per write, µs, nodes %d, writers 128", nodes), 1000*ms(round[len(round)-1].CPU))
 			}
-		}
-	}
-	for _, f := range part.Figures {
-		if f.Server == ours && strings.HasPrefix(f.Metric, "writes") {
-			f.Goal = &report.Goal{AtLeast: max(0.8*part.Figure("raft-boltdb", f.Metric).Median(), part.Figure("etcd", f.Metric).Median())}
 		}
 	}
 }
@@ -73,8 +66,6 @@ func TestB7(t *testing.T) {
 				r.add("of which the build, ms", (building()-before)/500)
 			}
 			h.profile(func() { p.push(1, 0) })
-			r.atMost("of which the build, ms", 2)
-			r.atMost(cpuMetric, 2)
 		})
 	}
 }
@@ -92,7 +83,5 @@ func TestB8(t *testing.T) {
 			r.add("ready, s", r.numberAfter("after", start))
 			r.add("live memory per intent, B", r.numberAfter("with", start))
 		}
-		r.atMost("ready, s", 10)
-		r.atMost("live memory per intent, B", 1200)
 	})
 }

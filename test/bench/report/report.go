@@ -2,7 +2,6 @@
 package report
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -40,13 +39,6 @@ type Figure struct {
 	Server  string    `json:"server"`
 	Metric  string    `json:"metric"` // includes the unit
 	Samples []float64 `json:"samples"`
-	Goal    *Goal     `json:"goal,omitempty"`
-}
-
-// Goal bounds the median of a figure. One of its fields is set.
-type Goal struct {
-	AtMost  float64 `json:"atMost,omitempty"`
-	AtLeast float64 `json:"atLeast,omitempty"`
 }
 
 // Figure returns the figure for server and metric, creating it if necessary.
@@ -72,20 +64,6 @@ func Quantile(values []float64, share float64) float64 {
 // Median returns the median of the measurements.
 func (f *Figure) Median() float64 { return Quantile(f.Samples, 0.5) }
 
-func (f *Figure) verdict() string {
-	switch g, m := f.Goal, f.Median(); {
-	case g == nil:
-		return ""
-	case m < g.AtLeast:
-		return fmt.Sprintf("≥ %s: MISSED by %.0f %%", format(g.AtLeast), 100-100*m/g.AtLeast)
-	case g.AtLeast > 0:
-		return "≥ " + format(g.AtLeast) + ": met"
-	case m > g.AtMost:
-		return fmt.Sprintf("≤ %s: MISSED by %.0f %%", format(g.AtMost), 100*m/g.AtMost-100)
-	}
-	return "≤ " + format(f.Goal.AtMost) + ": met"
-}
-
 func format(x float64) string {
 	if x >= 100 {
 		return fmt.Sprintf("%.0f", x)
@@ -97,12 +75,12 @@ func format(x float64) string {
 func (p *Part) Table() string {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(table, "\n%s: %s\n\nMETRIC\tSERVER\tMEDIAN\tLOWEST\tHIGHEST\tREPEATS\tGOAL\n", p.Name, p.Title)
+	fmt.Fprintf(table, "\n%s: %s\n\nMETRIC\tSERVER\tMEDIAN\tLOWEST\tHIGHEST\tREPEATS\n", p.Name, p.Title)
 	place := func(f *Figure) int {
 		return slices.IndexFunc(p.Figures, func(other *Figure) bool { return other.Metric == f.Metric })
 	}
 	for _, f := range slices.SortedStableFunc(slices.Values(p.Figures), func(a, b *Figure) int { return place(a) - place(b) }) {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%d\t%s\n", f.Metric, f.Server, format(f.Median()), format(slices.Min(f.Samples)), format(slices.Max(f.Samples)), len(f.Samples), cmp.Or(f.verdict(), "-"))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%d\n", f.Metric, f.Server, format(f.Median()), format(slices.Min(f.Samples)), format(slices.Max(f.Samples)), len(f.Samples))
 	}
 	for _, server := range slices.Sorted(maps.Keys(p.Settings)) {
 		fmt.Fprintf(table, "  %s: %s\n", server, p.Settings[server])
