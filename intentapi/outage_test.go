@@ -73,6 +73,7 @@ func TestStoppedRollouts(t *testing.T) {
 	}
 	s.must(200, "POST", url+"/complete", "")
 	check("ended", 0)
+	diff(t, "the clusters that may still have the change, which none has received", 0, s.rollout(url).LaggingClusters)
 }
 
 // TestRolloutToMissingVersion checks that a version without pods stops nothing, and is still named after a rollback.

@@ -199,7 +199,11 @@ const maxRolloutCalls = 50
 // observeRollout is like [describeRollout], and adds what the clusters of an active rollout report.
 func (r *request) observeRollout(o *intent.Object) *response.Rollout {
 	if !state.IsActiveRollout(o) {
-		return describeRollout(r.State, o, nil)
+		out := describeRollout(r.State, o, nil)
+		if out.Phase != waves.Superseded {
+			out.LaggingClusters = r.Delivery.CountLagging(r.Context, r.State, o)
+		}
+		return out
 	}
 	r.Delivery.WaitForBuild(r.Context, o.Revision()) // if this times out, the clusters are reported as Pending
 	states := r.Delivery.Rollout(r.Context, r.State, o)

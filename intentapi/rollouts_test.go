@@ -152,6 +152,32 @@ func TestOfflineShops(t *testing.T) {
 	}
 }
 
+// TestLaggingClusters checks that an ended rollout counts only the clusters that lack its own change.
+func TestLaggingClusters(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PATCH", "/v2/projects/shop/groups/production", `{"spec":{"placements":[{"apps":["basket","web"],"clusters":["acme/edge-1","acme/edge-2"]}]}}`, mergePatchHeader)
+	route := func(timeout string) string { return `{"spec":{"routes":[{"name":"r","timeout":"` + timeout + `"}]}}` }
+	const basket = "/v2/projects/shop/groups/production/services/basket"
+	catchUp := func(name string) {
+		istiod := s.connect(name, "sotw")
+		s.confirmAll(istiod, name)
+		istiod.Close()
+	}
+	catchUp("edge-1")
+	catchUp("edge-2")
+
+	rollout := s.must(202, "PATCH", basket+withStrategy(`{"waves":[{"percent":100}]}`), route("1s"), mergePatchHeader).header.Get("Location")
+	s.must(200, "POST", rollout+"/complete", "")
+	diff(t, "while both shops are offline", 2, s.rollout(rollout).LaggingClusters)
+	catchUp("edge-1")
+	diff(t, "after one has been online", 1, s.rollout(rollout).LaggingClusters)
+	s.must(200, "PATCH", basket, route("2s"), mergePatchHeader)
+	diff(t, "after a later change, which both lack", 1, s.rollout(rollout).LaggingClusters)
+	catchUp("edge-2")
+	diff(t, "after the other has been online", 0, s.rollout(rollout).LaggingClusters)
+}
+
 func TestCallersThatMissedRevocation(t *testing.T) {
 	s := start(t)
 	s.fleet()

@@ -28,6 +28,10 @@ type Rollout struct {
 	// The clusters that an active rollout has reached, keyed by the names used in `steps`. Omitted in lists.
 	Clusters map[string]RolloutCluster `json:"clusters,omitempty"`
 
+	// The number of clusters that have not acknowledged the change of a rollout that has succeeded, or the reversal of one that was
+	// rolled back. Omitted in lists.
+	LaggingClusters int `json:"laggingClusters,omitempty"`
+
 	// The changed calls that have recently failed on the clusters that an active rollout has reached, at most 50, the
 	// gravest first. Omitted in lists.
 	FailedCalls []RolloutCall `json:"failedCalls,omitempty"`

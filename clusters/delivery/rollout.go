@@ -64,6 +64,28 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 	return out
 }
 
+// CountLagging counts the clusters that have not acknowledged the change of a rollout that has succeeded, or the reversal of one that
+// was rolled back. A cluster's other failures, and changes that followed the rollout, don't count.
+func (o *Observer) CountLagging(ctx context.Context, st *state.State, rollout *intent.Object) (count int) {
+	spec := rollout.RolloutSpec()
+	for cluster, c := range o.Confirmations(ctx, st, watchedClusters(st, spec)...) {
+		step := stepOf(spec, cluster)
+		hasNothing := c.Revision == 0 && c.Received == 0
+		if step.RollbackRevision > 0 && hasNothing {
+			continue
+		}
+		if c.Revision < intent.Revision(cmp.Or(step.RollbackRevision, step.StartRevision)) {
+			count++
+		}
+	}
+	return count
+}
+
+// stepOf returns the step of a cluster that the rollout includes.
+func stepOf(r *intent.RolloutSpec, cluster intent.Path) waves.Step {
+	return r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(cluster.ClusterName()) })]
+}
+
 // absentSince returns when a cluster went offline, or when it was registered if it has never reported. The result is zero
 // if the cluster is online, or if the hub can't tell.
 func (v *observation) absentSince(cluster intent.Path, e *evidence) time.Time {
@@ -119,8 +141,7 @@ func watchedClusters(st *state.State, r *intent.RolloutSpec) (out []intent.Path)
 
 // rolloutSync returns the sync condition of a cluster that has received the change of a rollout.
 func (e *evidence) rolloutSync(a *attribution) response.Condition {
-	steps := a.spec().Progress.Steps
-	step := steps[slices.IndexFunc(steps, func(s waves.Step) bool { return s.Has(e.summary.Cluster.ClusterName()) })]
+	step := stepOf(a.spec(), e.summary.Cluster)
 	isRollback := step.RollbackRevision > 0
 	s := requirement{
 		since: intent.Revision(cmp.Or(step.RollbackRevision, step.StartRevision)), failures: a, explainsDelay: true,

@@ -88,6 +88,26 @@ func TestClusterGroups(t *testing.T) {
 	p.checkAccessibility("a group of clusters")
 }
 
+// TestEndedRollout checks that a rollout counts the clusters that it has ended without, until they catch up.
+func TestEndedRollout(t *testing.T) {
+	node := meshwright.Start(t)
+	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
+	name := path.Base(node.StartRollout(t, http.MethodPost, "/v2/apply", catalogDoc(8081), `{"waves":[{"percent":100}]}`))
+	node.Run(t, "", "rollout", "promote", name, "--full")
+	if status := node.Run(t, "", "rollout", "status", name); !strings.Contains(status, "clusters that still lack the change: 2;") {
+		t.Errorf("the status is:\n%s", status)
+	}
+
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + "/ui/rollouts/" + name)
+	p.see("Clusters that still lack the change: 2.")
+	p.checkAccessibility("a rollout that has ended")
+	connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
+	p.see("Clusters that still lack the change: 1.")
+	connectCluster(t, node.XDSAddr(1), "shop-2.edge.example")
+	p.expectValue("document.querySelector('.page-head .notice')", "null")
+}
+
 // TestRollout pauses, resumes and promotes a rollout, and checks its effect on a cluster.
 func TestRollout(t *testing.T) {
 	node := startExample(t)

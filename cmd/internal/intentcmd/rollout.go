@@ -184,6 +184,14 @@ func countRolloutClusters(r *response.Rollout) string {
 	return fmt.Sprintf("%s; %d more in other steps", cli.DescribeSync(sync), others)
 }
 
+// describeLaggingClusters counts the clusters that a rollout has ended without.
+func describeLaggingClusters(r *response.Rollout) string {
+	if r.Phase == waves.RolledBack {
+		return fmt.Sprintf("clusters that may still have the change: %d; to list them, run `meshwright status`", r.LaggingClusters)
+	}
+	return fmt.Sprintf("clusters that still lack the change: %d; to list them, run `meshwright status`", r.LaggingClusters)
+}
+
 func rolloutVerb(m intent.Method) string {
 	if m == intent.Delete {
 		return "deletes"
@@ -195,6 +203,9 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 	fmt.Fprintln(w, rolloutHeadline(r))
 	if len(r.Clusters) > 0 {
 		fmt.Fprintln(w, " ", countRolloutClusters(r))
+	}
+	if r.LaggingClusters > 0 {
+		fmt.Fprintln(w, " ", describeLaggingClusters(r))
 	}
 	if r.ChangeMessage != "" {
 		writeLine(w, "  message: %s", r.ChangeMessage)

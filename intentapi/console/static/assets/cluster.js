@@ -20,7 +20,9 @@ function originsOf(object, { cluster }) {
 
 const listIntents = (paths) => h('p.intents', paths.length === 1 ? 'Source: ' : 'Sources: ', paths.map((path, i) => [i > 0 && ', ', intentLink(path)]));
 
-/** Lists the problems that keep the cluster from applying its configuration or that make its calls fail. */
+const severities = ['refused', 'warned', 'plain'];
+
+/** Lists the problems that keep the cluster from applying its configuration or that make its calls fail, the worst first. */
 function findings(status, items) {
   const found = [];
   const add = (severity, title, message, intents = []) => found.push(h(`li.notice.${severity}`, icon(severity === 'refused' ? 'cross' : 'warning'),
@@ -50,7 +52,17 @@ function findings(status, items) {
   }
   for (const problem of status.problems) add('refused', `An intent fails here: ${problem.name}`, problem.message, [problem.intent]);
   for (const warning of status.warnings) add('warned', 'Warning', warning.message, [pathOf(warning.object)].filter(Boolean));
-  return found;
+  const rank = (item) => severities.findIndex((severity) => item.classList.contains(severity));
+  return found.toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** Shows the problems, and folds the findings that are only for information. */
+function findingList(found, isOpen) {
+  const { problems = [], infos = [] } = Object.groupBy(found, (item) => (item.classList.contains('plain') ? 'infos' : 'problems'));
+  return [
+    problems.length > 0 && h('ul.findings', { 'aria-label': 'Problems' }, problems),
+    infos.length > 0 && h('details.more.infos', { open: isOpen }, h('summary', count(infos.length, 'note')), h('ul.findings', { 'aria-label': 'Notes' }, infos)),
+  ];
 }
 
 const isSame = (object, named) => object.kind === named.kind && object.metadata.name === named.name && (object.metadata.namespace ?? '') === (named.namespace ?? '');
@@ -167,13 +179,14 @@ export async function render({ main, rest, signal }) {
   const path = clusterPath(name);
   const head = h('header.page-head');
   const wrong = h('div');
+  const about = h('div');
   const left = h('div');
   const agent = h('div');
   const pending = h('div');
   const objects = h('div');
   const search = h('input', { type: 'search', 'aria-label': 'Search objects', placeholder: 'Kind or name' });
   const changes = panel('History', h('div', 'Loading…'));
-  fill(main, h('div', head, wrong, h('div.columns', h('div', left, pending, panel('Objects', search, objects)), h('div', agent, changes))));
+  fill(main, h('div', head, wrong, about, h('div.columns', h('div', left, pending, panel('Objects', search, objects)), h('div', agent, changes))));
 
   let status;
   let cluster;
@@ -228,9 +241,9 @@ export async function render({ main, rest, signal }) {
       [status, cluster] = await Promise.all([get(`${path}/status`, signal), get(path, signal)]);
       await Promise.all([loadBundle(), loadAcknowledged()]);
       fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/graph?cluster=${name}` }, 'Call graph')), h('h1', name, badges(status)),
-        messageOf(status) && h('p.summary', sentence(messageOf(status))), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
-      const found = findings(status, bundle.items);
-      fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'Problems' }, found));
+        messageOf(status) && h('p.summary', sentence(messageOf(status))), cluster.metadata.description && h('p.summary', cluster.metadata.description));
+      fill(wrong, findingList(findings(status, bundle.items), wrong.querySelector('details')?.open));
+      fill(about, facts(status, cluster));
       fill(left, panel('Delivery', delivery(status, bundle.items)));
       fill(pending, status.pending?.intents && pendingPanel(status.pending));
       fill(agent, status.agent && agentPanel(status.agent));

@@ -98,6 +98,14 @@ export const rolloutList = (all) => h('ul.delivery', all.filter((rollout, i) => 
 const lastingWarnings = ({ warnings = [] }) => warnings.filter(({ name }) => name === 'VersionWithoutPods')
   .map(({ subject, message }) => `${subject}: ${message}`);
 
+/** Counts the clusters that a rollout has ended without. */
+const laggingNotice = ({ phase, laggingClusters }) => h('p.notice.warned', icon('warning'), h('span',
+  `Clusters that ${phase === 'RolledBack' ? 'may still have' : 'still lack'} the change: ${count(laggingClusters)}. `, h('a', { href: '/ui/' }, 'See the fleet.')));
+
+// The milliseconds between two reads. A shop can lag for days after a rollout has ended.
+const runningDelay = 1000;
+const endedDelay = 10_000;
+
 const maxDescribed = 20; // documents, each of which takes a request
 const maxSentences = 8; // more would push the buttons out of sight
 
@@ -140,20 +148,22 @@ export async function render({ main, rest, signal }) {
   const show = ({ body: r, headers }) => {
     const { actions: possible } = phases[r.phase];
     etag = headers.get('ETag');
-    update(head, [r.phase, r.message, r.warnings], () => h('header.page-head', h('h1', `Rollout ${r.name}`, phaseBadge(r.phase, r.needsAttention)),
+    update(head, [r.phase, r.message, r.warnings, r.laggingClusters], () => h('header.page-head', h('h1', `Rollout ${r.name}`, phaseBadge(r.phase, r.needsAttention)),
       h('p.summary', [r.strategy.description, r.message].filter(Boolean).join(' · ')), r.changeMessage && h('p.faint', h('q', r.changeMessage)),
       r.reason && h('p.notice.refused', icon('warning'), h('span', r.reason)),
-      warningList(lastingWarnings(r))));
+      r.laggingClusters > 0 && laggingNotice(r), warningList(lastingWarnings(r))));
     update(actions, possible, () => possible.map((action) => h(action === 'abort' ? 'button.quiet.danger' : 'button', { type: 'button', onclick: () => act(action) }, buttons[action])));
     update(steps, [r.steps, r.clusters, r.failedCalls], () => [stepList(r), ...failedCallList(r)]);
     update(events, r.events, () => r.events.toReversed().map(({ at, by, action, reason, revision }) => h('li', ago(at), h('div', reason ?? `${authored(by, verbs[action])} the rollout`, h('small', `revision ${revision}`)))));
-    return possible.length > 0;
+    if (possible.length > 0) return runningDelay;
+    return r.laggingClusters > 0 ? endedDelay : 0;
   };
   const follow = async () => {
-    const isRunning = await request(path, { signal }).then(show, () => true); // main.js reports a lost connection
-    if (isRunning && !signal.aborted) setTimeout(follow, 1000);
+    const delay = await request(path, { signal }).then(show, () => runningDelay); // main.js reports a lost connection
+    if (delay > 0 && !signal.aborted) setTimeout(follow, delay);
   };
   const first = await request(path, { signal });
   fill(change, await changeList(first.body, signal));
-  if (show(first)) setTimeout(follow, 1000);
+  const delay = show(first);
+  if (delay > 0) setTimeout(follow, delay);
 }
