@@ -91,7 +91,7 @@ func (r *request) verdictOfApp(app *response.AppCalls) response.Verdict {
 	switch {
 	case isRefused:
 		return response.VerdictRefused
-	case isUncertain:
+	case isUncertain, app.OtherClusters > 0:
 		return response.VerdictUnknown
 	}
 	return response.VerdictAllowed

@@ -243,6 +243,8 @@ func TestTenantDeadline(t *testing.T) {
 
 	diff(t, "detail", "the request exceeded the time limit of 1ns for tenants, and nothing was changed: include fewer services in one request, with a separate apply set for each part of an apply, or ask an admin to send it",
 		editor.rejection(503, "DELETE", accessPath, ""))
+	diff(t, "the detail for a read", "the request exceeded the time limit of 1ns for tenants: try again, or ask an admin to send it",
+		editor.rejection(503, "GET", "/v2/calls?app=web", ""))
 	root.must(200, "DELETE", accessPath, "")
 
 	for events := bufio.NewScanner(watch.Body); !strings.Contains(events.Text(), servicePath); {

@@ -6,6 +6,8 @@ import "github.com/meshwright/meshwright/api/intent"
 type AppCalls struct {
 	App     string `json:"app"`     // the app, as project/group/app
 	Cluster string `json:"cluster"` // the app's cluster
+	// The number of the app's clusters that were not examined, if the question names no cluster. The verdict is then never allowed.
+	OtherClusters int `json:"otherClusters,omitempty"`
 	// The worst verdict of the app's declared calls and recently failed calls. A call that is limited to some requests
 	// counts as allowed. Unknown if there are no such calls.
 	Verdict Verdict `json:"verdict"`

@@ -485,6 +485,8 @@ const (
 	RetirementKept Name = "RetirementKept"
 	// RoleBindingReactivated means that a released cluster's role binding is in effect again.
 	RoleBindingReactivated Name = "RoleBindingReactivated"
+	// IdentitiesShared means that two groups, such as two environments, have the same service in one namespace and trust domain.
+	IdentitiesShared Name = "IdentitiesShared"
 	// TrustDomainChanged means that other clusters refuse the pods that still use a cluster's previous trust domain.
 	TrustDomainChanged Name = "TrustDomainChanged"
 	// TrustDomainReused means that the key of a previous mesh CA is accepted, because its trust domain is in use.
@@ -579,7 +581,7 @@ var Names = []Name{
 
 	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubListedTwice, HubNotReachable, InstallerChangeIgnored,
 	AgentTooOld, CertificateExpiring, RotationInProgress, MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept,
-	RoleBindingReactivated, TrustDomainChanged, TrustDomainReused, TrustDomainShared,
+	RoleBindingReactivated, IdentitiesShared, TrustDomainChanged, TrustDomainReused, TrustDomainShared,
 
 	FormerTrustDomainsNotExported, HostSuffixNotExported, PrivateKeyNotExported, RestoreKeepsClusters, RestoreLosesWrites,
 	StoreReplaced,

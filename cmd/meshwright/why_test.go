@@ -141,7 +141,7 @@ func (s *whySession) applySuggestion(e response.Explanation) {
 		text, want = s.withEntries(string(e.Service), text), "updated   service "
 	}
 	output := mustRun(s.t, text, s.env, "apply", "-f", "-")
-	if change := mustRun(s.t, "", s.env, "history", "project", "shop", "--limit", "1"); !strings.HasPrefix(output, want) || strings.Contains(change, "removed") {
+	if change := mustRun(s.t, "", s.env, "history", "project", "shop", "--limit", "1", "-o", "wide"); !strings.HasPrefix(output, want) || strings.Contains(change, "removed") {
 		s.t.Errorf("the suggestion\n%shas this effect:\n%s%s", e.Document, output, change)
 	}
 	s.confirm()

@@ -207,6 +207,9 @@ AppCalls:
     cluster:
       type: string
       description: The app's cluster.
+    otherClusters:
+      type: integer
+      description: The number of the app's clusters that were not examined, if the question names no cluster. The verdict is then never allowed.
     verdict:
       $ref: '#/components/schemas/Verdict'
       description: The worst verdict of the app's declared calls and recently failed calls. A call that is limited to some requests counts as allowed. Unknown if there are no such calls.
@@ -3486,6 +3489,9 @@ Rollout:
         $ref: '#/components/schemas/RolloutCluster'
       type: object
       description: The clusters that an active rollout has reached, keyed by the names used in `steps`. Omitted in lists.
+    laggingClusters:
+      type: integer
+      description: The number of clusters that have not acknowledged the change of a rollout that has succeeded, or the reversal of one that was rolled back. Omitted in lists.
     failedCalls:
       items:
         $ref: '#/components/schemas/RolloutCall'

@@ -46,12 +46,12 @@ func (tx *txn) checkService(in *intent.Object) error {
 	}
 	for other := range tx.next.ServicesOwningHost(host) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
-			advice := "choose another globalName, or add the port to that intent's ports"
+			advice, cause := "choose another globalName, or add the port to that intent's ports", at
 			hasSameName := tx.next.Get(other).ServiceSpec().ServiceName == spec.ServiceName
 			if hasSameName && other.Group() != in.Path.Group() && tx.next.Namespace(other) == tx.next.Namespace(in.Path) {
-				advice = environmentAdvice
+				advice, cause = environmentAdvice, v.In("spec") // the group's namespace is at fault, and no field of the service
 			}
-			at.Add("host %q is claimed by %s: %s", host, document.Mention(other), advice)
+			cause.Add("host %q is claimed by %s: %s", host, document.Mention(other), advice)
 		}
 	}
 	for other := range tx.next.Lookup(state.ByEntryHost, host) {

@@ -38,6 +38,10 @@ func writeAppCalls(w io.Writer, app *response.AppCalls) {
 	for _, c := range app.Clusters {
 		writeLine(w, "%s", describeEvidence(c))
 	}
+	if app.OtherClusters > 0 {
+		writeLine(w, "This covers 1 of the app's %d clusters. Choose another with --cluster, or name a service to check the call from all of them.",
+			app.OtherClusters+1)
+	}
 	for _, note := range app.Notes {
 		writeLine(w, "%s", note)
 	}

@@ -105,7 +105,7 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 	}
 	changes, _, err := c.History(ctx, client.HistoryOptions{Path: p}, recentChanges)
 	if len(changes) > 0 {
-		sections = append(sections, section{"Recent changes", func(w io.Writer) { writeHistory(w, changes) }})
+		sections = append(sections, section{"Recent changes", func(w io.Writer) { writeHistory(w, changes, maxChangeWidth) }})
 	}
 	return sections, err
 }

@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -68,12 +70,17 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 				entries, warnings, err = c.History(cmd.Context(), options, limit)
 				return entries, err
 			}
-			err = cli.PrintChanges(cmd, conn, limit, f, list, writeHistory)
+			width := maxChangeWidth
+			if f == cli.FormatWide {
+				width = math.MaxInt
+			}
+			write := func(w io.Writer, entries []response.HistoryEntry) { writeHistory(w, entries, width) }
+			err = cli.PrintChanges(cmd, conn, limit, f, list, write)
 			cli.Warn(cmd.ErrOrStderr(), warnings...)
 			return err
 		},
 	}
-	cli.AddOutputFlag(cmd, &f, "The output format.")
+	cli.AddOutputFlag(cmd, &f, "The output format.", cli.FormatWide)
 	cli.AddLimitFlag(cmd, &limit)
 	cmd.Flags().StringVar(&by, "by", "", "Print only changes by this `user`.")
 	cmd.Flags().Uint64Var(&since, "since-revision", 0, "Print only changes after this `revision`.")
@@ -82,31 +89,43 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 	return resolver.AddTo(cmd)
 }
 
-func writeHistory(w io.Writer, entries []response.HistoryEntry) {
+func writeHistory(w io.Writer, entries []response.HistoryEntry, width int) {
 	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "OBJECT", "CHANGE", "MESSAGE")
 	for _, e := range entries {
-		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, e.Effect, e.Path, describeChange(&e), e.Message)
+		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, e.Effect, e.Path, describeChange(&e, width), e.Message)
 	}
 }
 
-// maxChangeWidth limits the column CHANGE, because its widest cell pads all rows.
-const maxChangeWidth = 120
+// maxChangeWidth limits the column CHANGE, because its widest cell pads all rows. It does not apply to -o wide.
+const maxChangeWidth = 52
 
-// describeChange lists the fields that an update has changed, or says what a rollout did.
-func describeChange(e *response.HistoryEntry) string {
+// describeChange lists the fields that an update has changed, or says what a rollout did. The result has at most width characters.
+func describeChange(e *response.HistoryEntry, width int) string {
 	if e.Rollout != nil {
-		return describeRolloutUpdate(e.Rollout)
+		return clip(describeRolloutUpdate(e.Rollout), width)
 	}
 	var fields []string
-	for i, c := range e.Fields {
+	for _, c := range e.Fields {
 		fields = append(fields, describeField(c))
-		isInner := i > 0 && i < len(e.Fields)-1 // omitting only the last field would save nothing
-		if isInner && len(strings.Join(fields, ", ")) > maxChangeWidth {
-			fields[i] = fmt.Sprintf("and %d more (see -o yaml)", len(e.Fields)-i)
-			break
+	}
+	for shown := len(fields); shown > 0; shown-- {
+		text, rest := strings.Join(fields[:shown], ", "), ""
+		if shown < len(fields) {
+			rest = fmt.Sprintf(" (+%d, see -o wide)", len(fields)-shown)
+		}
+		if room := width - len(rest); utf8.RuneCountInString(text) <= room || shown == 1 {
+			return clip(text, room) + rest
 		}
 	}
-	return strings.Join(fields, ", ")
+	return ""
+}
+
+// clip shortens text to width characters. It keeps the end, which says what happened.
+func clip(text string, width int) string {
+	if r := []rune(text); len(r) > width {
+		return string(r[:width/2]) + "…" + string(r[len(r)-(width-1)/2:])
+	}
+	return text
 }
 
 func describeRolloutUpdate(u *response.RolloutUpdate) string {

@@ -32,6 +32,7 @@ the answer groups them by verdict, and shows the hops for one of them.
 
 If you don't know which call fails, specify only CLIENT. The command then lists the app's declared calls, and the calls
 from and to the app that proxies have reported as failed or refused. The exit code is that of the worst call.
+Without --cluster, it examines only one of the app's clusters, and never exits with 0.
 
 The answer is based on the configuration that each cluster has acknowledged. If a cluster has not acknowledged any, the
 command shows what the intents would do, and exits with the code for an unknown result. The result is also unknown if it

@@ -81,9 +81,12 @@ func (r *Request) runWithDeadline(handler Handler) (*Response, error) {
 
 	hasTimedOut := errors.Is(err, context.DeadlineExceeded) && ctx.Err() != nil
 	if hasTimedOut && !r.hasWritten && !r.IsLongLived {
-		return nil, problem.New(http.StatusServiceUnavailable, fmt.Sprintf("the request exceeded the time limit of %s for tenants, and nothing was changed: "+
-			"include fewer services in one request, with a separate apply set for each part of an apply, or ask an admin to send it",
-			r.server.TenantTimeout))
+		detail := fmt.Sprintf("the request exceeded the time limit of %s for tenants", r.server.TenantTimeout)
+		if r.Route.Method == http.MethodGet {
+			return nil, problem.New(http.StatusServiceUnavailable, detail+": try again, or ask an admin to send it")
+		}
+		return nil, problem.New(http.StatusServiceUnavailable, detail+", and nothing was changed: "+
+			"include fewer services in one request, with a separate apply set for each part of an apply, or ask an admin to send it")
 	}
 	return resp, err
 }

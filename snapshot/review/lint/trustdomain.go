@@ -2,6 +2,7 @@ package lint
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
@@ -42,4 +43,27 @@ func reusedDomainWarning(cluster intent.Path, former *intent.FormerDomainSpec) p
 	return plan.NewProblem(warning.TrustDomainReused, cluster,
 		"trust domain %s was previously used by %s: anyone who holds the key of that cluster's mesh CA is admitted again",
 		former.TrustDomain, former.Cluster.ShortClusterName())
+}
+
+// sharedIdentityWarnings warns about a copy of another group's service, as for a second environment, that differs only in its global name.
+func sharedIdentityWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	spec := service.ServiceSpec()
+	for path := range st.Lookup(state.ByService, st.Namespace(service.Path)+"/"+spec.ServiceName) {
+		other := st.Get(path)
+		isCopy := path.Group() != service.Path.Group() && other.ServiceSpec().App == spec.App && st.Host(other) != st.Host(service)
+		if isCopy && haveCommonTrustDomain(st, st.ServerClusters(service), st.ServerClusters(other)) {
+			return []plan.Problem{plan.NewProblem(warning.IdentitiesShared, service.Path,
+				"%s has the same namespace, and runs in the same trust domain, so each service also admits the other group's apps that have its clients' names: for another environment, use another namespace, or give the clusters separate trust domains",
+				path)}
+		}
+	}
+	return nil
+}
+
+func haveCommonTrustDomain(st *state.State, first, second []intent.Path) bool {
+	domains := map[string]bool{}
+	for _, cluster := range st.RecordsOf(first) {
+		domains[cluster.ClusterSpec().TrustDomain] = true
+	}
+	return slices.ContainsFunc(st.RecordsOf(second), func(cluster *intent.Object) bool { return domains[cluster.ClusterSpec().TrustDomain] })
 }

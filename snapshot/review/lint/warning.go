@@ -51,7 +51,7 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 // oneTimeWarners find defaults that suit most services, but break some. Only the write that introduces such a
 // warning reports it, so that it does not clutter the status.
 var oneTimeWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []plan.Problem{
-	intent.KindService:         {peerWarnings, preflightWarnings, selectorWarnings},
+	intent.KindService:         {peerWarnings, preflightWarnings, selectorWarnings, sharedIdentityWarnings},
 	intent.KindExternalService: {otherPortWarnings, secretAccessWarnings},
 }
 

@@ -21,17 +21,21 @@ func ListAppCalls(ctx context.Context, sources QueryContext, q Question) (out *r
 	if caller.app, err = in.findApp(caller, q.Client); err != nil {
 		return nil, err
 	}
+	others := 0
 	if caller.cluster == "" {
-		if caller.cluster, err = caller.onlyCluster(); err != nil {
+		clusters, err := caller.placedClusters()
+		if err != nil {
 			return nil, err
 		}
+		caller.cluster = clusters[0]
+		others = len(clusters) - 1
 	}
 	if in.State.Get(caller.cluster) == nil {
 		return nil, intent.Errorf(intent.NotFound, "%s not found", document.Name(caller.cluster))
 	}
 
 	out = &response.AppCalls{
-		App: caller.app.fullName(), Cluster: caller.cluster.ClusterName(),
+		App: caller.app.fullName(), Cluster: caller.cluster.ClusterName(), OtherClusters: others,
 		Calls: []response.DeclaredCall{}, Clusters: []response.ClusterEvidence{in.evidenceOf(caller.cluster)},
 	}
 	// An app may still make a call that has been revoked.

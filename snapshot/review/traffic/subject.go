@@ -337,23 +337,32 @@ func (s *subject) isAppPlaced() bool {
 
 // onlyCluster returns the cluster that the app is placed on. It returns an error unless there is exactly one.
 func (s *subject) onlyCluster() (intent.Path, error) {
+	clusters, err := s.placedClusters()
+	if err != nil {
+		return "", err
+	}
+	if len(clusters) > 1 {
+		return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --cluster",
+			s.app.name, listSome(natural.Sorted(clusterNames(clusters))))
+	}
+	return clusters[0], nil
+}
+
+// placedClusters returns the clusters that the app is placed on. It returns an error if there is none.
+func (s *subject) placedClusters() ([]intent.Path, error) {
 	if s.app.name == "" {
-		return "", intent.Errorf(intent.Malformed, "%s stands for an app on any cluster: specify a cluster with --cluster, or use --callers",
+		return nil, intent.Errorf(intent.Malformed, "%s stands for an app on any cluster: specify a cluster with --cluster, or use --callers",
 			response.AnyClient)
 	}
 	clusters := s.clustersOf(s.known, &s.app)
 	if len(clusters) == 0 {
 		clusters = shutOutClusters(s.known, s.known.Placement(s.app.group, s.app.name))
 	}
-	switch len(clusters) {
-	case 0:
-		return "", intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster with --cluster",
+	if len(clusters) == 0 {
+		return nil, intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster with --cluster",
 			s.app.fullName())
-	case 1:
-		return clusters[0], nil
 	}
-	return "", intent.Errorf(intent.Malformed, "%s runs on several clusters: specify %s with --cluster",
-		s.app.name, listSome(natural.Sorted(clusterNames(clusters))))
+	return clusters, nil
 }
 
 func clusterNames(clusters []intent.Path) (names []string) {
