@@ -507,7 +507,7 @@ func TestBundleWithoutMesh(t *testing.T) {
 }
 
 const pruningWarning = "this change deletes objects that control access, and they stay in effect wherever a bundle was applied: " +
-	"apply the new bundle with pruning; see `meshwright help tasks/delivery#changes-that-need-pruning`"
+	"apply the new bundle with pruning; see `meshwright help tasks/bundles#changes-that-need-pruning`"
 
 // TestTenantRevokesBesideBundle checks that a tenant is warned about stale copies, without the cluster's name.
 func TestTenantRevokesBesideBundle(t *testing.T) {

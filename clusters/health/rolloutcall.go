@@ -72,7 +72,7 @@ type clusterFailure struct {
 
 // RolloutCalls returns the calls that an active rollout changes, and that fail more than usual since it reached either end
 // of them, the gravest first. With listsAll, it adds the changed calls that have failed without an effect on the rollout.
-// See docs/tasks/rollouts.md#failed-calls.
+// See docs/reference/rollouts.md#failed-calls.
 func (v *Evaluator) RolloutCalls(rollout *intent.Object, listsAll bool) (out []response.RolloutCall) {
 	r := rollout.RolloutSpec()
 	changed := sync.OnceValue(func() *changedCalls { return newChangedCalls(diff.OfRollout(v.state, rollout)) })

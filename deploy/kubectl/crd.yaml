@@ -1,5 +1,5 @@
 # A CRD for ApplySet parents, which let kubectl prune objects that were removed from a bundle. See
-# docs/tasks/delivery.md. The parent objects have no content.
+# docs/tasks/bundles.md. The parent objects have no content.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

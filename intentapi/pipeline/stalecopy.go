@@ -47,7 +47,7 @@ func warnOfStaleCopies(ctx context.Context, w *write) ([]warning.Warning, error)
 	}
 	warn(warning.PruningRequired, unpruned,
 		"this change deletes objects that control access, and they stay in effect wherever a bundle was applied: "+
-			"apply the new bundle with pruning; see `meshwright help tasks/delivery#changes-that-need-pruning`")
+			"apply the new bundle with pruning; see `meshwright help tasks/bundles#changes-that-need-pruning`")
 	warn(warning.BundleRequired, ambient,
 		"ztunnel reads policies only from the API server, so ambient pods keep the old policies until you apply the new bundle")
 	return warnings, err

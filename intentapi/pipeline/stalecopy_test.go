@@ -17,7 +17,7 @@ import (
 
 func staleCopyWarning(clusters string) []string {
 	return []string{"on " + clusters + ": this change deletes objects that control access, and they stay in effect wherever a bundle was applied: " +
-		"apply the new bundle with pruning; see `meshwright help tasks/delivery#changes-that-need-pruning`"}
+		"apply the new bundle with pruning; see `meshwright help tasks/bundles#changes-that-need-pruning`"}
 }
 
 // directCluster returns the operation that prepares cluster i for an istiod that connects directly to the hub.

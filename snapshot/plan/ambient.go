@@ -18,7 +18,7 @@ const FirstAmbientRelease = 24
 const AmbientNeedsTargetPort = "calls go directly to the service's pods when it has ambient pods or clients: set each port's targetPort to match the Kubernetes Service"
 
 // Ambient is the part of a [Service] that applies to pods in ambient mode. It is zero on clusters without such
-// pods. See docs/tasks/ambient.md for diagrams, and package ambient for the Istio behavior that this design
+// pods. See docs/reference/ambient.md, and package ambient for the Istio behavior that this design
 // follows from.
 type Ambient struct {
 	Plane    v1.DataPlane // see [ServedPlane]

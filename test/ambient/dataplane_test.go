@@ -75,7 +75,7 @@ func startServers(t *testing.T, clientCluster string) {
 	m.Apply(t, document("Group", "prod", appsField(apps...)+", placements: ["+strings.Join(placements, ", ")+"]"))
 }
 
-// TestWithinCluster checks the same-cluster rows of the table in docs/tasks/ambient.md.
+// TestWithinCluster checks the same-cluster rows of the table in docs/reference/ambient.md.
 func TestWithinCluster(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)
@@ -125,7 +125,7 @@ func TestWithinCluster(t *testing.T) {
 	}
 }
 
-// TestBetweenClusters checks the cross-cluster rows of the table in docs/tasks/ambient.md.
+// TestBetweenClusters checks the cross-cluster rows of the table in docs/reference/ambient.md.
 func TestBetweenClusters(t *testing.T) {
 	t.Parallel()
 	m, a := sharedCluster(t)

@@ -11,7 +11,7 @@ import (
 
 // TestCosign runs the documented command with the correct public key and with a wrong key.
 func TestCosign(t *testing.T) {
-	verify := doctest.Blocks(t, "docs/tasks/delivery.md")[0].Commands[0]
+	verify := doctest.Blocks(t, "docs/tasks/bundles.md")[0].Commands[0]
 	node := meshwright.New(t)
 	s := node.NewSession(t, doctest.Config{Env: []string{"HOME=" + t.TempDir()}})
 	if _, code := s.Try(t, "command -v cosign"); code != 0 {

@@ -92,7 +92,7 @@ func TestHelm(t *testing.T) {
 	installed.check(t, "after helm uninstall", nil)
 }
 
-// runDocumented runs the test's commands in docs/tasks/delivery.md with the example fleet. The objects
+// runDocumented runs the test's commands in docs/tasks/bundles.md with the example fleet. The objects
 // that they install stay in the cluster, and the fleet is deleted.
 func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 	t.Helper()
@@ -101,7 +101,7 @@ func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 		"MESHWRIGHT_SERVER="+node.URL(), "PATH="+filepath.Dir(meshwright.Binary(t))+":"+os.Getenv("PATH"))})
 	s.Exec(t, "set -o pipefail")
 	s.Replace("127.0.0.1:9018", strings.TrimPrefix(node.URL(), "http://"))
-	for _, block := range doctest.Blocks(t, "docs/tasks/delivery.md") {
+	for _, block := range doctest.Blocks(t, "docs/tasks/bundles.md") {
 		s.Run(t, block.Commands...)
 	}
 	node.Run(t, "", "delete", "--cascade", "group", "shop/prod")

@@ -21,7 +21,7 @@ var fluxCRDs = []CRDs{
 	{"github.com/fluxcd/source-controller@v1.7.2", "config/crd/bases/*.yaml"},
 }
 
-// TestFlux checks that Flux's kustomize-controller, configured as in docs/tasks/delivery.md, installs a
+// TestFlux checks that Flux's kustomize-controller, configured as in docs/tasks/bundles.md, installs a
 // cluster's bundle and prunes removed objects. The controller downloads the bundle from the OCI registry. The
 // test stands in for Flux's source-controller by resolving the bundle's location.
 func TestFlux(t *testing.T) {
@@ -43,13 +43,13 @@ func TestFlux(t *testing.T) {
 	checkFlux(t, node, installed)
 }
 
-// documentedFlux returns the Flux objects shown in docs/tasks/delivery.md.
+// documentedFlux returns the Flux objects shown in docs/tasks/bundles.md.
 func documentedFlux(t *testing.T) string {
 	t.Helper()
-	_, text, _ := strings.Cut(testfile.Read(t, deployFile(t, "../docs/tasks/delivery.md")), "```yaml\napiVersion: source.toolkit.fluxcd.io/v1\n")
+	_, text, _ := strings.Cut(testfile.Read(t, deployFile(t, "../docs/tasks/bundles.md")), "```yaml\napiVersion: source.toolkit.fluxcd.io/v1\n")
 	text, _, isBlock := strings.Cut("apiVersion: source.toolkit.fluxcd.io/v1\n"+text, "```")
 	if !isBlock {
-		t.Fatal("docs/tasks/delivery.md has no objects for Flux")
+		t.Fatal("docs/tasks/bundles.md has no objects for Flux")
 	}
 	return text
 }

@@ -153,14 +153,14 @@ func TestInstaller(t *testing.T) {
 	}
 }
 
-// TestInstallerPage runs the first commands of docs/tasks/delivery.md.
+// TestInstallerPage runs the first commands of docs/tasks/installer.md.
 func TestInstallerPage(t *testing.T) {
 	t.Parallel()
 	node, c := meshwright.Start(t), Start(t)
 	node.Run(t, "", "apply", "-f", deployFile(t, "example/fleet.yaml"))
 	node.Put(t, "/v2/clusters/shop-1", `{metadata: {name: shop-1}, spec: {delivery: xds}}`)
 	shell := node.NewSession(t, doctest.Config{Env: c.environment()})
-	for _, b := range doctest.Blocks(t, "docs/tasks/delivery.md") {
+	for _, b := range doctest.Blocks(t, "docs/tasks/installer.md") {
 		shell.Run(t, b.Commands...)
 	}
 }

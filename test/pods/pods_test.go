@@ -101,7 +101,8 @@ func readBlocks(t *testing.T) (blocks []*doctest.Block) {
 	isPartial := testing.Short() || strings.Contains(flag.Lookup("test.run").Value.String()+flag.Lookup("test.skip").Value.String(), "/")
 	for _, page := range []string{
 		"docs/tutorial/fleet.md", "docs/tasks/deployment.md", "docs/tasks/mesh-ca.md", "docs/tasks/cluster.md",
-		"docs/reference/intents.md", "docs/tasks/emergency.md",
+		"docs/tasks/many-clusters.md", "docs/tasks/recover-hub.md", "docs/reference/intents.md", "docs/tasks/emergency.md",
+		"docs/tasks/installer.md", "docs/tasks/bundles.md",
 		"docs/tasks/delivery.md", "docs/tasks/upgrade-istio.md", "docs/tasks/leave.md", "docs/tasks/team.md", "docs/tasks/monitoring.md",
 	} {
 		if isPartial {

@@ -57,7 +57,7 @@ func TestPatchedChart(t *testing.T) {
 	a, shell := m.Cluster(t, "a"), doctest.NewSession(t, doctest.Config{})
 	shell.Save(t, "manifests.yaml", testfile.Read(t, "testdata/ring.yaml"))
 	documents := runInit(t, "testdata/ring.yaml", "--patch", filepath.Join(shell.Dir, "mesh"))
-	for _, block := range doctest.Blocks(t, "docs/tasks/init.md") {
+	for _, block := range doctest.Blocks(t, "docs/tasks/patch-chart.md") {
 		shell.Run(t, block.Commands...)
 	}
 	manifests := filepath.Join(shell.Dir, "patched.yaml")

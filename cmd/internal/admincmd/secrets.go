@@ -100,7 +100,7 @@ func (s *clusterSecrets) checkKeys(d keyDir) error {
 				continue
 			}
 			return fmt.Errorf("nothing was changed, because the Secret %s in %s has other keys than this directory: "+
-				"use the directory that this hub was set up with, and keep its files up to date; if it is lost, see `meshwright help tasks/deployment`",
+				"use the directory that this hub was set up with, and keep its files up to date; if it is lost, see `meshwright help tasks/recover-hub`",
 				wanted.name, s)
 		}
 	}

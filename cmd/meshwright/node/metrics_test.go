@@ -55,13 +55,13 @@ func writeDNSSettings(t *testing.T) string {
 	return filepath.Join(dir, "dns.yaml")
 }
 
-// TestMetrics checks the metrics, and that docs/tasks/monitoring.md lists them all.
+// TestMetrics checks the metrics, and that docs/reference/metrics.md lists them all.
 func TestMetrics(t *testing.T) {
 	n := startWithTraffic(t)
 	if status, page := call(t, n, "GET", "/metrics", ""); status != http.StatusOK || !strings.Contains(page, "_leader_changes_total 1\n") {
 		t.Errorf("GET /metrics: %d\n%s", status, page)
 	}
-	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/tasks/monitoring.md",
+	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/reference/metrics.md",
 		"meshwright_health_errors", "meshwright_health_problems", "meshwright_health_service_outage", "meshwright_health_service_failing_ratio",
 		"meshwright_health_gateway_unready", "meshwright_health_gateway_probing_clusters", "meshwright_health_gateway_failing_clusters",
 		"meshwright_health_rollouts_needing_attention", "meshwright_health_rollout_failure_timestamp_seconds")

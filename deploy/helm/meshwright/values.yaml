@@ -146,7 +146,7 @@ tolerations: []
 affinity: {}
 priorityClassName: ""
 
-# Recovers the store after a majority of its members is lost; see docs/tasks/deployment.md. If you specify
+# Recovers the store after a majority of its members is lost; see docs/tasks/recover-hub.md. If you specify
 # a pod, all nodes are stopped, and `meshwright admin recover` runs on that pod's volume.
 recovery:
   pod: ""
