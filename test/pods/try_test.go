@@ -1,6 +1,7 @@
 package pods
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -17,6 +18,10 @@ func TestTry(t *testing.T) {
 	before := s.shell.Exec(t, listAll+"; ls")
 
 	for _, block := range s.blocks {
+		if len(block.Commands) == 0 { // the reader's edit
+			s.shell.Exec(t, "sed -i 's|authorization: audit|"+strings.TrimSpace(block.Content())+"|' trial/intents.yaml")
+			continue
+		}
 		if block != s.block(t, "RBAC: access denied") {
 			s.shell.Run(t, block.Commands...)
 			continue

@@ -33,7 +33,7 @@ func TestShop(t *testing.T) {
 			"placements: [{apps: [catalog], clusters: ["+clusters+"]}, {apps: [frontend], clusters: [shop-2]}]"))
 	}
 	applyExample := func(page string) {
-		example := testfile.FindAll(t, "(?s)```yaml\n(.*?)```", testfile.Read(t, repository.Path(t, page)))[0][1]
+		example := testfile.FindAll(t, "(?s)```yaml\n(.*?)```", testfile.Read(t, repository.Path(t, page)))[1][1] // the first is a cluster
 		m.Hub.Run(t, example, "apply", "--confirm", "-f", "-")
 	}
 	place("shop-1")
@@ -61,7 +61,10 @@ func TestShop(t *testing.T) {
 	expectCatalogs(t, frontend, inShop, inCenter)
 
 	drain := doctest.Blocks(t, "docs/tasks/drain.md")
-	shell.Run(t, drain[0].Commands...)
+	field := strings.TrimSpace(strings.TrimPrefix(drain[0].Content(), "spec:"))
+	shell.Save(t, "editor", `sed -i 's/^spec:$/&\n  `+field+`/' "$1"`)
+	shell.Exec(t, "export VISUAL='sh editor'")
+	shell.Run(t, drain[1].Commands...)
 	expectCatalogs(t, frontend, inShop)
 	browser := m.Outside(t, "")
 	for sent, want := range map[string]string{"/api/items/7": "/items/7", "/api/": "/", "/api": "/"} {
@@ -69,7 +72,8 @@ func TestShop(t *testing.T) {
 			t.Errorf("%s arrives at %s as %s, want %s at the drained cluster", sent, got.Server, got.Path, want)
 		}
 	}
-	shell.Run(t, drain[1].Commands...)
+	shell.Save(t, "editor", `sed -i '/`+field+`/d' "$1"`)
+	shell.Run(t, drain[2].Commands...)
 	expectCatalogs(t, frontend, inShop, inCenter)
 }
 
