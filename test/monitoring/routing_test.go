@@ -8,14 +8,20 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/internal/testing/doctest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // TestRouting asks Alertmanager's own tool where the documented routing sends alerts. TestPager runs that routing with real outages.
 func TestRouting(t *testing.T) {
-	config := regexp.MustCompile(`(?m)^route:\n(  .*\n)+`).FindString(testfile.Read(t, "../../docs/tasks/monitoring.md"))
-	config += "receivers: [{name: platform-chat}, {name: platform-pager}, {name: shop-chat}, {name: shop-pager}, {name: bank-pager}]\n"
+	const page = "docs/tasks/monitoring.md"
+	blocks := doctest.Blocks(t, page)
+	config := regexp.MustCompile("(?s)route:\n[^`]*").FindString(testfile.Read(t, "../../"+page))
 	file := testfile.Write(t, t.TempDir()+"/alertmanager.yaml", config)
+	shell := doctest.NewSession(t, doctest.Config{})
+	shell.Exec(t, "cp "+file+" .")
+	shell.Run(t, blocks[0].Commands...)
+
 	receiverOf := func(labels string) string {
 		t.Helper()
 		args := append([]string{"config", "routes", "test", "--config.file=" + file}, strings.Split(strings.Trim(labels, "{}"), ", ")...)
@@ -34,6 +40,10 @@ func TestRouting(t *testing.T) {
 		`alertname="MeshwrightServiceOutage", severity="critical", project="shop", service="shop/prod/db"`: "shop-pager",
 		`alertname="MeshwrightServiceOutage", severity="critical", project="lab", service="lab/prod/db"`:   "platform-chat",
 		`alertname="MeshwrightRolloutPaused", severity="critical", project="shop"`:                         "shop-pager",
+		`alertname="MeshwrightRolloutPaused", severity="critical", project="lab"`:                          "platform-pager",
+		`alertname="MeshwrightGatewayDown", severity="critical", cluster="acme/dc-1"`:                      "platform-pager",
+		`alertname="MeshwrightGatewayDown", severity="critical", cluster="acme/shop-1"`:                    "platform-chat",
+		`severity="critical", cluster="dc-1"`:                                                              "platform-pager",
 		`alertname="MeshwrightRolloutPaused", severity="critical"`:                                         "platform-pager",
 	} {
 		if got := receiverOf(labels); got != want {

@@ -167,10 +167,8 @@ func startPager(t *testing.T, m *mesh.Mesh) *pager {
 	dir, alertmanager := t.TempDir(), process.FreeAddr(t)
 
 	routing := doctest.Blocks(t, "docs/tasks/monitoring.md")[0].Content()
-	routing = strings.Replace(routing, "route:\n", "route:\n  group_wait: 1s\n  group_interval: 1s\n", 1) + "\nreceivers:\n"
-	for _, name := range []string{"platform-chat", "platform-pager", "shop-chat", "shop-pager", "bank-pager"} {
-		routing += fmt.Sprintf("- {name: %s, webhook_configs: [{url: %q}]}\n", name, webhook.URL)
-	}
+	routing = strings.Replace(routing, "route:\n", "route:\n  group_wait: 1s\n  group_interval: 1s\n", 1)
+	routing = regexp.MustCompile(`(?m)^  - name: .*$`).ReplaceAllString(routing, "$0\n    webhook_configs: [{url: '"+webhook.URL+"'}]")
 	process.Start(t, exec.Command("prometheus-alertmanager", "--config.file="+testfile.Write(t, dir+"/alertmanager.yaml", routing),
 		"--storage.path="+dir+"/alerts", "--web.listen-address="+alertmanager, "--cluster.listen-address="))
 
