@@ -377,9 +377,14 @@ func TestZtunnelWithHubCA(t *testing.T) {
 	s.must(201, "PUT", groupPath, group("ambient"))
 
 	const sidecars = `{"spec":{"dataPlane":"sidecar"}}`
-	if body := s.must(422, "PUT", edge1URL+"?confirm=true", sidecars).body; !strings.Contains(body, "acme/edge-1 would have ambient pods") {
+	if body := s.must(422, "PUT", edge1URL+"?confirm=true", sidecars).body; !strings.Contains(body, "acme/edge-1 must keep dataPlane mixed") {
 		t.Errorf("the rejection is %s", body)
 	}
 	s.must(200, "PUT", groupPath+"?confirm=true", group("sidecar"))
 	s.must(200, "PUT", edge1URL+"?confirm=true", sidecars)
+
+	for _, isWarned := range []bool{true, false} { // only the write that adds ztunnel
+		body := s.must(200, "PUT", edge1URL+"?confirm=true", `{"spec":{"dataPlane":"mixed"}}`).body
+		diff(t, "a warning in "+body, isWarned, strings.Contains(body, "no longer changes its key"))
+	}
 }

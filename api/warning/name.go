@@ -477,6 +477,8 @@ const (
 	RotationInProgress Name = "RotationInProgress"
 	// MeshCANotIssued means that the hub does not issue a cluster's mesh CA.
 	MeshCANotIssued Name = "MeshCANotIssued"
+	// MeshCAKeepsKey means that a cluster gains ztunnel, so its mesh CA keeps its key, which can claim any identity within that cluster.
+	MeshCAKeepsKey Name = "MeshCAKeepsKey"
 	// MeshCAUnconstrained means that a quarantined cluster's mesh CA may be able to forge other clusters' identities.
 	MeshCAUnconstrained Name = "MeshCAUnconstrained"
 	// RecordValuesKept means that a cluster already runs Istio, and its record has values other than Istio's defaults.
@@ -580,8 +582,8 @@ var Names = []Name{
 	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
 
 	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubListedTwice, HubNotReachable, InstallerChangeIgnored,
-	AgentTooOld, CertificateExpiring, RotationInProgress, MeshCANotIssued, MeshCAUnconstrained, RecordValuesKept, RetirementKept,
-	RoleBindingReactivated, IdentitiesShared, TrustDomainChanged, TrustDomainReused, TrustDomainShared,
+	AgentTooOld, CertificateExpiring, RotationInProgress, MeshCANotIssued, MeshCAKeepsKey, MeshCAUnconstrained, RecordValuesKept,
+	RetirementKept, RoleBindingReactivated, IdentitiesShared, TrustDomainChanged, TrustDomainReused, TrustDomainShared,
 
 	FormerTrustDomainsNotExported, HostSuffixNotExported, PrivateKeyNotExported, RestoreKeepsClusters, RestoreLosesWrites,
 	StoreReplaced,

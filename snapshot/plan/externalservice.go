@@ -187,16 +187,16 @@ func CredentialRejection(st *state.State, unit *intent.Object) string {
 // ExternalCallRejection returns the reason why ambient mode prevents calls to an external service from cluster,
 // or "".
 func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string {
-	if other := AmbientExternalService(st, unit, cluster); other != nil {
-		return "ambient mode does not support tls or egressGateway for an external service, so app " + other.ExternalServiceSpec().App +
+	if others := AmbientExternalServices(st, unit, cluster); len(others) > 0 {
+		return "ambient mode does not support tls or egressGateway for an external service, so app " + others[0].ExternalServiceSpec().App +
 			" needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app originate TLS itself"
 	}
 	return ""
 }
 
-// AmbientExternalService returns an external service for the host of unit that needs a sidecar, but whose app is ambient on cluster,
-// or nil. All external services for a host in one namespace share a ServiceEntry, so a single ambient app blocks them all.
-func AmbientExternalService(st *state.State, unit, cluster *intent.Object) *intent.Object {
+// AmbientExternalServices returns the external services for the host of unit that need a sidecar, but whose apps are ambient on cluster.
+// All external services for a host in one namespace share a ServiceEntry, so a single ambient app blocks them all.
+func AmbientExternalServices(st *state.State, unit, cluster *intent.Object) (found []*intent.Object) {
 	if !st.MayUseAmbient() {
 		return nil
 	}
@@ -205,10 +205,10 @@ func AmbientExternalService(st *state.State, unit, cluster *intent.Object) *inte
 		isDelivered := Concerns(st, other, cluster) && !st.IsLeftOut(other, state.WholeIntent, cluster.Path)
 		needsSidecar := spec.EgressGateway || spec.OriginatesTLS()
 		if isDelivered && needsSidecar && st.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
-			return other
+			found = append(found, other)
 		}
 	}
-	return nil
+	return found
 }
 
 // HasVirtualAddress reports whether an external service makes the sidecars of its namespace on cluster resolve its host to a

@@ -35,10 +35,11 @@ type Renewer struct {
 	Logger    *slog.Logger
 	LocalTime func() time.Time // the cluster's clock, by which istiod judges a CA
 
-	failure  error // the error from the last renewal, if any
-	failedAt time.Time
-	newRoot  *x509.Certificate   // the root that the renewal waits for, if failure is errNewRoot
-	twins    []*x509.Certificate // those that the Secret had when it was last read
+	failure   error // the error from the last renewal, if any
+	failedAt  time.Time
+	newRoot   *x509.Certificate   // the root that the renewal waits for, if failure is errNewRoot
+	twins     []*x509.Certificate // those that the Secret had when it was last read
+	removedAt time.Time           // when the agent first saw that istiod trusts a root or a twin that is no longer wanted
 }
 
 // Reconcile renews the CA if it is missing, is due for renewal, does not match version, or does not permit the
@@ -66,7 +67,9 @@ func (r *Renewer) Reconcile(ctx context.Context, version string, observed *inten
 	}
 
 	if s.certificate() != nil {
-		err = r.updateRoots(ctx, s, observed)
+		if err = r.updateRoots(ctx, s, observed); err == nil {
+			err = r.checkRemovals(s, observed, now)
+		}
 	}
 	facts := s.facts(observed)
 	if err := cmp.Or(r.failure, err); err != nil {

@@ -3,6 +3,7 @@ package cacerts
 import (
 	"cmp"
 	"crypto/x509"
+	"errors"
 	"slices"
 	"time"
 
@@ -89,6 +90,35 @@ func (s secret) setRoots(observed *intent.ClusterFacts, now time.Time) error {
 	// A twin stays known for as long as istiod has it, so that it is not reported as a root.
 	isGone := func(twin *x509.Certificate) bool { return !isIn(wanted)(twin) && !isLoaded(twin) }
 	s.set(twinsKey, meshca.EncodeCertificates(slices.DeleteFunc(s.twins(), isGone)...))
+	return nil
+}
+
+// removalTime is how long the two writes of a removal may take. The kubelet updates a mounted Secret about once a minute.
+const removalTime = 5 * time.Minute
+
+var errNotRemoved = errors.New("istiod still trusts a root or a twin that must be removed: restart istiod, and then ztunnel and the pods")
+
+// checkRemovals returns an error if a cluster with twins has trusted an unwanted certificate for too long. Before Istio 1.30, istiod
+// ignores a Secret that lacks one from the middle of its roots.
+func (r *Renewer) checkRemovals(s secret, observed *intent.ClusterFacts, now time.Time) error {
+	roots := meshca.Certificates(joinRoots(s.get(hubRootsKey), s.get(extraRootsKey)))
+	var wanted []string
+	for _, c := range slices.Concat(roots, s.wantedTwins(r.LocalTime())) {
+		wanted = append(wanted, meshca.Fingerprint(c))
+	}
+	trusted := slices.Clone(cmp.Or(observed.Kubernetes, &intent.KubernetesFacts{}).Roots)
+	for _, twin := range s.twins() {
+		trusted = append(trusted, meshca.Fingerprint(twin))
+	}
+
+	switch {
+	case len(s.twins()) == 0 || !slices.ContainsFunc(trusted, func(c string) bool { return !slices.Contains(wanted, c) }):
+		r.removedAt = time.Time{}
+	case r.removedAt.IsZero():
+		r.removedAt = now
+	case now.Sub(r.removedAt) >= removalTime:
+		return errNotRemoved
+	}
 	return nil
 }
 

@@ -250,6 +250,46 @@ func TestNewTrustDomainDropsTwins(t *testing.T) {
 	r.settle("key-3 trusts first key-3")
 }
 
+// TestIstiodKeepsRemovedRoot checks that the agent reports an istiod that ignores a removal, until that istiod is restarted.
+func TestIstiodKeepsRemovedRoot(t *testing.T) {
+	for name, steps := range map[string][]func(*twinRig){
+		"the twin of a stolen key": {func(r *twinRig) {
+			r.observed.Meshes[0].TrustDomain = "new.example"
+			r.setRecord(v1.ClusterSpec{DataPlane: v1.Mixed, TrustDomain: "new.example"})
+		}},
+		"a previous root": {
+			func(r *twinRig) {
+				r.setCA(&intent.MeshCASpec{Current: r.store.State().MeshCA().Current, Next: r.newCA("second")})
+			},
+			func(r *twinRig) { r.setCA(meshca.Advance(r.store.State().MeshCA())) },
+			func(r *twinRig) { r.setCA(meshca.Advance(r.store.State().MeshCA())) },
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newTwinRig(t)
+			r.gainZtunnel()
+			for _, step := range steps {
+				step(r)
+				r.check()
+				r.load()
+			}
+			expectMessage := func(after time.Duration, want string) {
+				t.Helper()
+				r.now = r.now.Add(after)
+				if got := r.Reconcile(t.Context(), meshca.Version(r.store.State(), shop), &r.observed, r.now).Message; got != want {
+					t.Fatalf("got the message %q, want %q", got, want)
+				}
+			}
+			expectMessage(0, "")
+			expectMessage(removalTime-time.Second, "")
+			expectMessage(time.Second, errNotRemoved.Error())
+			r.load()
+			r.check()
+			expectMessage(removalTime, "")
+		})
+	}
+}
+
 func TestLossOfZtunnelDropsTwins(t *testing.T) {
 	r := newTwinRig(t)
 	r.gainZtunnel()
@@ -272,8 +312,8 @@ func TestTwinAfterOldAgent(t *testing.T) {
 	r.settle("key-2 trusts first key-2")
 }
 
-// TestIstiodAcceptsEveryWrite makes random changes, of which a slow istiod misses some. It starts no root rotation before istiod has
-// seen the end of the last, as the hub's own steps don't.
+// TestIstiodAcceptsEveryWrite makes random changes, of which a slow istiod misses some. It starts at most one root rotation:
+// TestIstiodKeepsRemovedRoot covers an istiod that refuses a write.
 func TestIstiodAcceptsEveryWrite(t *testing.T) {
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, seed))

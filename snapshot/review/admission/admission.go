@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/check"
@@ -23,6 +22,12 @@ import (
 //
 // If ctx is done, validation stops before the next service or cluster and returns ctx.Err().
 func Validate(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) error {
+	if canRead == nil {
+		canRead = func(intent.Path) bool { return true }
+	}
+	if err := validateTwins(d, canRead); err != nil {
+		return err
+	}
 	units := d.Units()
 	if len(units) == 0 {
 		return nil
@@ -90,7 +95,7 @@ func validateUnit(ctx context.Context, d *diff.Diff, unit *intent.Object, isWrit
 func validateDataPlane(d *diff.Diff, unit, cluster *intent.Object, isWritten bool) error {
 	err := plan.ValidateAmbient(d.New, unit, cluster)
 	contradictsItself := cluster.ClusterSpec().DataPlane.HasZtunnel()
-	isEnforced := isWritten || contradictsItself || losesTwin(d.Old.Get(cluster.Path), cluster)
+	isEnforced := isWritten || contradictsItself
 	if err == nil || !isEnforced {
 		return nil
 	}
@@ -98,13 +103,6 @@ func validateDataPlane(d *diff.Diff, unit, cluster *intent.Object, isWritten boo
 		return nil //nolint:nilerr // The write did not cause the error.
 	}
 	return err
-}
-
-// losesTwin reports whether a change of a cluster record makes the agent remove the twin of its CA, without which all calls of ambient
-// pods fail. before is nil for a new cluster.
-func losesTwin(before, after *intent.Object) bool {
-	hadZtunnel := before != nil && before.ClusterSpec().DataPlane.HasZtunnel()
-	return hadZtunnel && !after.ClusterSpec().DataPlane.HasZtunnel() && after.ClusterSpec().MeshCA == v1.CAFromHub
 }
 
 // validateClosing rejects a change that makes a group close its namespace on a class of clusters where that is impossible. If the

@@ -68,10 +68,7 @@ func validateAmbientPorts(d *diff.Diff, written []intent.Path, canRead func(inte
 		}
 		if cluster := findGuessedPort(d.New, service); cluster != "" && findGuessedPort(d.Old, service) == "" {
 			rejection := plan.NewProblem("", "", "%s on cluster %s: %s", service, cluster.ShortClusterName(), plan.AmbientNeedsTargetPort)
-			if canRead != nil {
-				rejection = rejection.For(canRead)
-			}
-			return intent.Errorf(intent.Invalid, "%s", rejection.Message)
+			return intent.Errorf(intent.Invalid, "%s", rejection.For(canRead).Message)
 		}
 	}
 	return nil

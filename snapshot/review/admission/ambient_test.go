@@ -38,6 +38,60 @@ func TestSidecarGroupInAmbientCluster(t *testing.T) {
 	}
 }
 
+func TestRecordLosesZtunnel(t *testing.T) {
+	const refusal = "cluster c0 must keep dataPlane mixed or ambient, because its ambient pods could no longer use the CA from the hub: " +
+		"first move these apps back to sidecars, as `meshwright help tasks/ambient#migrate` describes:\n  app p/g0/server"
+	for name, test := range map[string]struct {
+		record, group v1.DataPlane
+		ca            v1.CASource
+		want          string
+	}{
+		"an ambient group":          {v1.Mixed, v1.Ambient, v1.CAFromHub, refusal},
+		"a mixed group":             {v1.Mixed, v1.Mixed, v1.CAFromHub, refusal},
+		"inherited ambient mode":    {v1.Ambient, "", v1.CAFromHub, refusal},
+		"the last step back":        {v1.Mixed, "", v1.CAFromHub, "<nil>"},
+		"a group with sidecars":     {v1.Ambient, v1.Sidecar, v1.CAFromHub, "<nil>"},
+		"a cluster with its own CA": {v1.Ambient, "", "cluster", "<nil>"},
+	} {
+		record := func(plane v1.DataPlane) intent.Op {
+			return fleettest.PutOp(t, fleettest.ClusterPath(0), &v1.ClusterSpec{DataPlane: plane, MeshCA: test.ca, TrustDomain: "a.example"})
+		}
+		m := fleettest.Fleet(t, 2)
+		m.MustApply(t, record(test.record), fleettest.PutOp(t, fleettest.GroupPath(0), &intent.GroupSpec{
+			Namespace: "shop", DataPlane: test.group,
+			Placements: []intent.Placement{{App: "server", Clusters: fleettest.ClusterRefs(0)}, {App: "client", Clusters: fleettest.ClusterRefs(1)}},
+		}))
+		if _, err := validateWrite(t, m, nil, record("")); fmt.Sprint(err) != test.want {
+			t.Errorf("%s: got %v, want %s", name, err, test.want)
+		}
+	}
+}
+
+// TestSharedHostNeedsSidecars checks that the refusal names each of the apps that call one external host.
+func TestSharedHostNeedsSidecars(t *testing.T) {
+	m := fleettest.Fleet(t, 2)
+	group := func(plane v1.DataPlane) intent.Op {
+		on := fleettest.ClusterRefs(1)
+		return fleettest.PutOp(t, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{
+			{App: "server", Clusters: on},
+			{App: "client", Clusters: on},
+			{App: "a", Clusters: on, DataPlane: plane},
+			{App: "b", Clusters: on, DataPlane: plane},
+		}})
+	}
+	m.MustApply(t, group(""))
+	want := "these apps need sidecars, so set dataPlane to sidecar in their placements, or change their calls:"
+	for _, app := range []string{"a", "b"} {
+		m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0)+intent.Path("/external-services/bank-"+app), &v1.ExternalServiceSpec{
+			App: app, Host: "bank.example.com", Port: 80, Protocol: "HTTP", TLS: &v1.ExternalServiceTLS{Mode: v1.OriginateSimple},
+		}))
+		want += fmt.Sprintf("\n  app p/g0/%s on cluster c1: externalservice p/g0/bank-%[1]s uses tls or egressGateway", app)
+	}
+	if _, err := validateWrite(t, m, nil, group(v1.Ambient)); fmt.Sprint(err) != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
 func TestCallsThatNeedSidecars(t *testing.T) {
 	const (
 		refusal = "these apps need sidecars, so set dataPlane to sidecar in their placements, or change their calls:"

@@ -26,6 +26,13 @@ type placedApp struct {
 	cluster intent.Path
 }
 
+func (a placedApp) describe(canRead func(intent.Path) bool) string {
+	if !canRead(a.group) {
+		return "an app that you may not read"
+	}
+	return "app " + document.FullName(a.group) + "/" + a.name
+}
+
 func comparePlacedApps(a, b placedApp) int {
 	return cmp.Or(cmp.Compare(a.group, b.group), cmp.Compare(a.name, b.name), cmp.Compare(a.cluster, b.cluster))
 }
@@ -50,8 +57,9 @@ func (n *sidecarNeeds) add(a placedApp, format string, cause intent.Path) {
 func (n *sidecarNeeds) addRejectedCalls(caller *intent.Object, clusters []intent.Path) {
 	if caller.Kind() == intent.KindExternalService {
 		for _, cluster := range clusters {
-			cause := plan.AmbientExternalService(n.state, caller, n.state.Get(cluster))
-			n.add(placedApp{cause.Path.Group(), cause.ExternalServiceSpec().App, cluster}, "%s uses tls or egressGateway", cause.Path)
+			for _, cause := range plan.AmbientExternalServices(n.state, caller, n.state.Get(cluster)) {
+				n.add(placedApp{cause.Path.Group(), cause.ExternalServiceSpec().App, cluster}, "%s uses tls or egressGateway", cause.Path)
+			}
 		}
 		return
 	}
@@ -108,21 +116,16 @@ func (n *sidecarNeeds) followCall(client *intent.Object) {
 	}
 }
 
-// refusal lists each app once, with its first cluster. canRead may be nil.
+// refusal lists each app once, with its first cluster.
 func (n *sidecarNeeds) refusal(canRead func(intent.Path) bool) error {
-	if canRead == nil {
-		canRead = func(intent.Path) bool { return true }
-	}
 	apps := slices.SortedFunc(maps.Keys(n.reasons), comparePlacedApps)
 	apps = slices.CompactFunc(apps, func(a, b placedApp) bool { return a.group == b.group && a.name == b.name })
 	var lines []string
 	for _, a := range apps {
-		name := "an app that you may not read"
-		if canRead(a.group) {
-			name = "app " + document.FullName(a.group) + "/" + a.name
-		}
-		lines = append(lines, fmt.Sprintf("%s on cluster %s: %s", name, a.cluster.ShortClusterName(), n.reasons[a].For(canRead).Message))
+		reason := n.reasons[a].For(canRead).Message
+		lines = append(lines, fmt.Sprintf("%s on cluster %s: %s", a.describe(canRead), a.cluster.ShortClusterName(), reason))
 	}
 	return intent.Errorf(intent.Invalid,
-		"these apps need sidecars, so set dataPlane to sidecar in their placements, or change their calls:\n  %s", strings.Join(lines, "\n  "))
+		"these apps need sidecars, so set dataPlane to sidecar in their placements, or change their calls:\n  %s",
+		strings.Join(lines, "\n  "))
 }

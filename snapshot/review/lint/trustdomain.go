@@ -5,13 +5,15 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // trustDomainWarnings warns about clusters that reuse a former trust domain, which makes the fleet accept that
-// domain's previous mesh CA again, and about deleted clusters that return with a different trust domain.
+// domain's previous mesh CA again, about deleted clusters that return with a different trust domain, and about
+// clusters that gain ztunnel.
 func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, c := range changes {
 		if c.New == nil || c.Path.Kind() != intent.KindCluster {
@@ -24,6 +26,11 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 			out = append(out, reusedDomainWarning(c.Path, former))
 		}
 
+		if c.Old != nil && !needsTwin(c.Old) && needsTwin(c.New) {
+			out = append(out, plan.NewProblem(warning.MeshCAKeepsKey, c.Path,
+				"with ztunnel, the cluster's mesh CA no longer changes its key, and that key can claim any identity within the cluster; see `meshwright help reference/security#clusters-with-ztunnel`"))
+		}
+
 		tombstone, _ := old.Tombstone(c.Path)
 		if before := tombstone.Identity; c.Old == nil && before.TrustDomain != "" && before.TrustDomain != domain {
 			out = append(out, plan.NewProblem(warning.TrustDomainChanged, c.Path,
@@ -32,6 +39,10 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 		}
 	}
 	return out
+}
+
+func needsTwin(cluster *intent.Object) bool {
+	return cluster.ClusterSpec().MeshCA == v1.CAFromHub && cluster.ClusterSpec().DataPlane.HasZtunnel()
 }
 
 func reusedDomainWarning(cluster intent.Path, former *intent.FormerDomainSpec) plan.Problem {
@@ -65,5 +76,5 @@ func haveCommonTrustDomain(st *state.State, first, second []intent.Path) bool {
 	for _, cluster := range st.RecordsOf(first) {
 		domains[cluster.ClusterSpec().TrustDomain] = true
 	}
-	return slices.ContainsFunc(st.RecordsOf(second), func(cluster *intent.Object) bool { return domains[cluster.ClusterSpec().TrustDomain] })
+	return slices.ContainsFunc(st.RecordsOf(second), func(c *intent.Object) bool { return domains[c.ClusterSpec().TrustDomain] })
 }
