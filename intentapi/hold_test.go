@@ -809,6 +809,25 @@ func TestRevocationDuringRollout(t *testing.T) {
 	}
 }
 
+// TestGroupRevocationBeforeOwnClient narrows a group-wide client while a rollout replaces it with a service's own client.
+// The clusters that still inherit it lose the call until their wave. If they kept it, an abort would undo the revocation.
+func TestGroupRevocationBeforeOwnClient(t *testing.T) {
+	const paths = `/call-[abc]`
+	r := newRepository(t)
+	r.group("prod", "clients: [{name: kiosk, allow: [GET /call-a, GET /call-b]}]")
+	r.service("stock", "clients: [till]")
+	r.apply(200)
+	r.service("stock", "clients: [till, {name: kiosk, allow: [GET /call-a, GET /call-b, GET /call-c]}]")
+	rollout := r.startRollout()
+	r.expect(paths, "/call-a /call-b /call-c", "/call-a /call-b")
+
+	r.group("prod", "clients: [{name: kiosk, allow: [GET /call-a]}]")
+	r.commit(200)
+	r.expect(paths, "/call-a /call-b /call-c", "/call-a")
+	r.abort(rollout)
+	r.expect(paths, "/call-a", "/call-a")
+}
+
 func TestRevocationDuringRename(t *testing.T) {
 	renameService := func(spec string) func(*repository, string) {
 		return func(r *repository, clients string) {

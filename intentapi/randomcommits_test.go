@@ -61,9 +61,19 @@ func (d draft) writeTo(r *repository) {
 
 type callStatus struct {
 	isDeclared, works bool
-	// isEarly is true if the rollout that adds the client has not reached the caller's cluster. The call may still work through
-	// the route of another client in its namespace, until that client is revoked.
-	isEarly bool
+	isEarly           bool // see isEarlyCall
+}
+
+// isEarlyCall reports whether the rollout that adds the client has not reached all clusters on the call's way. The call may
+// still work through a group-wide client, or through the route of another client in its namespace, until that client is revoked.
+func isEarlyCall(st *state.State, q traffic.Question) bool {
+	client := q.Service + "/clients/" + intent.Path(q.Client)
+	server := q.Cluster
+	if q.Service.Name() == "pay" {
+		server = intent.ClusterPath("edge", "dc-1")
+	}
+	lacksOwnClient := st.ForCluster(q.Cluster).Stored(client) == nil || st.ForCluster(server).Stored(client) == nil
+	return st.ForCluster(q.Cluster).Get(client) == nil || (st.Stored(client) != nil && lacksOwnClient)
 }
 
 // evaluateCalls judges sample calls from the objects that are generated for the clusters on their way.
@@ -88,7 +98,7 @@ func evaluateCalls(t *testing.T, st *state.State) map[traffic.Question]callStatu
 					if err != nil {
 						t.Fatal(err)
 					}
-					calls[q] = callStatus{traffic.Allows(st, q), e.Verdict == response.VerdictAllowed, st.ForCluster(q.Cluster).Get(service.Path+"/clients/"+intent.Path(app)) == nil}
+					calls[q] = callStatus{traffic.Allows(st, q), e.Verdict == response.VerdictAllowed, isEarlyCall(st, q)}
 				}
 			}
 		}
