@@ -80,11 +80,13 @@ func adoptionCases(t *testing.T) map[string]adoptionCase {
 
 	return map[string]adoptionCase{
 		"books": { // anyone may GET; this case has the page's names
-			objects: ownIngress("host: store") + storePolicy("reviews", `rules: [{from: [{source: {namespaces: [istio-system]}}],
+			objects: ownIngress("host: store") + storePolicy("reviews", "rules: [{"+fromReader+", "+onlyGET+"}]") +
+				storePolicy("store", `rules: [{from: [{source: {namespaces: [istio-system]}}],
   to: [{operation: {hosts: [staff.ROW.example]}}, {operation: {hosts: [ROW.example], methods: [GET]}}]}, {`+fromReader+", "+onlyGET+"}]"),
 			allowed:         []string{"outsider GET http://ROW.example", "outsider DELETE http://staff.ROW.example", "reader GET" + store},
 			refused:         []string{"outsider DELETE http://ROW.example", "reader DELETE" + store, "thief GET" + store, "store GET" + store},
-			partlyConverted: []string{"reviews"},
+			covered:         []string{"reviews"},
+			partlyConverted: []string{"store"},
 		},
 		"ingress-subset": {
 			objects: ownIngress("host: store, subset: v1") +
