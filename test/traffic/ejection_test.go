@@ -131,9 +131,11 @@ func TestLocalEjection(t *testing.T) {
 }
 
 // TestDeadPod checks that no call fails when the only local pod drops packets while it is still ready.
+//
+// It runs alone, because the first call has only its last attempt left: the proxy must eject the pod within the
+// retry's backoff, and complete a handshake within the connect timeout. A starved proxy can miss either.
 func TestDeadPod(t *testing.T) {
 	skipSlowTest(t)
-	t.Parallel()
 	m := mesh.Shared(t)
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
 	a.Service(t, "catalog")
