@@ -165,8 +165,8 @@ func adoptionCases(t *testing.T) map[string]adoptionCase {
 			lost:    map[string]string{"outsider GET" + store + token("ann"): "Enforcing refuses plaintext"},
 		},
 		"mesh-wide": {
-			objects: strings.NewReplacer("namespace: ROW", "namespace: istio-system", "app: store", "app: store, row: ROW").Replace(
-				storePolicy("readers", "rules: [{"+fromReader+", "+onlyGET+"}]")),
+			cluster: "shop-9", // no other case runs there: init would assume that the policy may select its future pods
+			objects: strings.Replace(storePolicy("readers", "rules: [{"+fromReader+", "+onlyGET+"}]"), "namespace: ROW", "namespace: istio-system", 1),
 			allowed: []string{"reader GET" + store},
 			refused: []string{"reader POST" + store, "thief GET" + store},
 		},
@@ -309,7 +309,7 @@ func (a *adoption) removeConvertedRules(deletePolicy *doctest.Command) {
 }
 
 func (a *adoption) startApp(app, version, color string) *mesh.Pod {
-	labels := map[string]string{"version": version, "color": color, "row": a.namespace}
+	labels := map[string]string{"version": version, "color": color}
 	return a.site.Pod(a.t, mesh.PodConfig{App: app, Namespace: a.namespace, Labels: labels})
 }
 
