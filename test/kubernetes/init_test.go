@@ -16,7 +16,7 @@ func TestProtectHelmChart(t *testing.T) {
 	node := meshwright.Start(t)
 	node.Run(t, "", "apply", "-f", deployFile(t, "example/fleet.yaml"))
 	shell := node.NewSession(t, doctest.Config{})
-	blocks := doctest.Blocks(t, "docs/tasks/init.md")
+	blocks := doctest.Blocks(t, "docs/tasks/helm-chart.md")
 
 	shell.Exec(t, "helm create reviews")
 	shell.Run(t, blocks[0].Commands...)

@@ -118,7 +118,7 @@ func startDrill(t *testing.T) *drill {
 	const day = 24 * time.Hour
 	d, home := &drill{t: t}, t.TempDir()
 	d.mesh, d.nodes = mesh.NewSecure(t, home+"/hub")
-	d.blocks = doctest.Blocks(t, "docs/tasks/deployment.md")
+	d.blocks = doctest.Blocks(t, "docs/tasks/hub-ca.md")
 	for _, page := range []string{"docs/tasks/deployment.md", "docs/tasks/mesh-ca.md", "docs/reference/security.md"} {
 		d.blocks = append(d.blocks, doctest.ReadPage(t, page).Blocks...) // The drill also runs the blocks of other tests.
 	}
