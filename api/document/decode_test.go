@@ -64,6 +64,8 @@ func TestDecodeRefuses(t *testing.T) {
 		client("Allow: []"):                                                  "/spec/clients/0/Allow is not a known field: did you mean allow?",
 		client("deny: [{name: a, methods: [GET], paths: [/], ports: [80.5, '80', 1e99]}]"): "/spec/clients/0/deny/0/ports/0 must be a whole number; " +
 			"/spec/clients/0/deny/0/ports/1 must be a whole number, without quotes; /spec/clients/0/deny/0/ports/2 must be a whole number",
+		"kind: Service, metadata: {name: s}, spec: {port: 1, routes: [{name: r, timeout: 10}]}": "/spec/routes/0/timeout must be a string: put it in quotes or, if it is a duration, add a unit, as in 10s",
+
 		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: [7]}": "/spec/clients/0 must be a string or an object: put it in quotes",
 		"kind: Service, metadata: {name: s}, spec: {port: 1, clients: }":    "/spec/clients has no value: write a list, or [] for an empty list",
 		"kind: Cluster, metadata: {name: c}, state: {createdAt: today}":     "/state/createdAt must be a time such as 2030-01-31T14:00:00Z",

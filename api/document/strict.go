@@ -199,6 +199,9 @@ func describeMismatch(at string, value any, t reflect.Type) string {
 	}
 	switch value.(type) {
 	case bool, json.Number:
+		if _, isNumber := value.(json.Number); isNumber && t == reflect.TypeFor[string]() {
+			return message + ": put it in quotes or, if it is a duration, add a unit, as in 10s"
+		}
 		if t.Kind() == reflect.String || t.Implements(reflect.TypeFor[v1.Shorthand]()) {
 			return message + ": put it in quotes"
 		}
