@@ -101,6 +101,7 @@ func (r *request) applyItems(docs parse.Result, set string, prune bool, options 
 		}
 		return command, nil
 	}, options)
+	r.suggestReferences(err)
 	if _, err := LocateRejection(err, resolved.Sources); err != nil {
 		return nil, err
 	}

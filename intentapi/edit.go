@@ -97,6 +97,7 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 		}
 		return command, err
 	}, options)
+	r.suggestReferences(err)
 	if _, err := LocateRejection(err, resolved.Sources); err != nil {
 		return nil, err
 	}

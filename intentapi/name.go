@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -150,6 +151,24 @@ func (r *request) suggestNames(reference document.Reference, deleted response.De
 		}
 	}
 	return ""
+}
+
+// suggestReferences adds similar names to the violations in err that refer to objects that don't exist. Each suggestion
+// requires a search, so only the first violations receive one.
+func (r *request) suggestReferences(err error) {
+	rejection, ok := errors.AsType[*intent.Error](err)
+	if !ok {
+		return
+	}
+	for i, v := range rejection.Violations[:min(len(rejection.Violations), maxSuggestions)] {
+		if v.Missing == "" {
+			continue
+		}
+		if suggestion := r.suggestNames(referenceTo(intent.Path(v.Missing)), response.WithoutDeleted); suggestion != "" {
+			fault, _, _ := strings.Cut(v.Message, ": ") // the suggestion replaces the advice to create the object
+			rejection.Violations[i].Message = fault + suggestion
+		}
+	}
 }
 
 // listNames returns the names of the objects in natural order. Names beyond limit are replaced with "others".
