@@ -290,7 +290,8 @@ func (i *impact) candidates() []intent.Path {
 func namedClusters(st *state.State, w waves.Wave) ([]intent.Path, error) {
 	out := slices.Clone(st.SelectClusters(intent.ClusterSelector{Selector: &v1.Selector{MatchLabels: w.MatchLabels}}))
 	if len(w.MatchLabels) > 0 && len(out) == 0 {
-		return nil, errors.New("selects labels that no cluster has")
+		return nil, fmt.Errorf("selects %s, but no cluster has these labels: see `meshwright get clusters`",
+			intent.FormatLabels(w.MatchLabels))
 	}
 	for _, name := range w.Clusters {
 		cluster := intent.ParseClusterName(name)

@@ -107,6 +107,13 @@ func TestPlan(t *testing.T) {
 		{"another canary goes alone", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c4"), []string{"1: c1", "2: c2 c3"}},
 		{"the first wave must go last", ops{star, split(t, "v1", "v2")}, ops{split(t, "v2")}, firstWave("c0"), []string{"1: c1", "2: c2 c3", "2: c0", "wave 2 also includes c0" + moved, "no cluster in the first wave can safely receive the change first, so the rollout starts with c1 instead"}},
 		{"a name is misspelled", ops{star}, ops{split(t, "v1")}, firstWave("c9"), []string{"wave 1 names the cluster c9, which does not exist"}},
+		{
+			"a label is misspelled",
+			ops{star},
+			ops{split(t, "v1")},
+			waves.Strategy{Waves: []waves.Wave{{MatchLabels: map[string]string{"idnex": "1"}}}},
+			[]string{"wave 1 selects idnex=1, but no cluster has these labels: see `meshwright get clusters`"},
+		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			store := fleettest.Fleet(t, 5)
