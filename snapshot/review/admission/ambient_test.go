@@ -99,8 +99,9 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 		callee  = "\n  app p/g0/server on cluster c0: client p/g0/in0/c calls it from another cluster"
 		behind  = "\n  app p/g0/server on cluster c1: client p/g0/in0/c has rules for requests, " +
 			"and that client's sidecar would bypass the waypoint that checks them"
-		remote   = refusal + caller
-		external = refusal + "\n  app p/g0/client on cluster c1: externalservice p/g0/bank uses tls or egressGateway"
+		remote    = refusal + caller
+		inherited = refusal + "\n  app p/g0/client on cluster c1, whose dataPlane it inherits: it calls service p/g0/in0 in another cluster"
+		external  = refusal + "\n  app p/g0/client on cluster c1: externalservice p/g0/bank uses tls or egressGateway"
 	)
 	service := fleettest.ServicePath(0, 0)
 	group := func(server, client v1.DataPlane, serverClusters ...int) intent.Op {
@@ -132,7 +133,7 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 		"an ambient client":                {nil, group("", v1.Ambient, 0), remote},
 		"a mixed client":                   {nil, group("", v1.Mixed, 0), remote},
 		"an ambient service":               {nil, group(v1.Ambient, "", 0), refusal + callee},
-		"a new client":                     {[]intent.Op{removeClient, ambientCluster(1)}, addClient, remote},
+		"a new client":                     {[]intent.Op{removeClient, ambientCluster(1)}, addClient, inherited},
 		"the service leaves a cluster":     {[]intent.Op{local}, group(v1.Ambient, v1.Ambient, 0), remote + callee},
 		"TLS origination":                  {[]intent.Op{local}, withTLS, external},
 		"an egress gateway":                {[]intent.Op{local}, externalService(v1.ExternalServiceSpec{EgressGateway: true}), external},

@@ -41,6 +41,13 @@ func (n *sidecarNeeds) plane(a placedApp) v1.DataPlane {
 	return n.state.DataPlane(a.group, a.name, n.state.Get(a.cluster))
 }
 
+// inheritsPlane reports whether the app's group leaves its data plane to the cluster record.
+func (n *sidecarNeeds) inheritsPlane(a placedApp) bool {
+	group := n.state.Get(a.group).GroupSpec()
+	setsPlane := func(p intent.Placement) bool { return p.App == a.name && p.DataPlane != "" }
+	return group.DataPlane == "" && !slices.ContainsFunc(group.Placements, setsPlane)
+}
+
 func (n *sidecarNeeds) has(a placedApp) bool {
 	_, isListed := n.reasons[a]
 	return isListed
@@ -123,7 +130,11 @@ func (n *sidecarNeeds) refusal(canRead func(intent.Path) bool) error {
 	var lines []string
 	for _, a := range apps {
 		reason := n.reasons[a].For(canRead).Message
-		lines = append(lines, fmt.Sprintf("%s on cluster %s: %s", a.describe(canRead), a.cluster.ShortClusterName(), reason))
+		cluster := a.cluster.ShortClusterName()
+		if canRead(a.group) && n.inheritsPlane(a) {
+			cluster += ", whose dataPlane it inherits"
+		}
+		lines = append(lines, fmt.Sprintf("%s on cluster %s: %s", a.describe(canRead), cluster, reason))
 	}
 	return intent.Errorf(intent.Invalid,
 		"these apps need sidecars, so set dataPlane to sidecar in their placements, or change their calls:\n  %s",
