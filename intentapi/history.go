@@ -193,7 +193,7 @@ func listAgentEvents(before, after *intent.Object) (events []response.AgentEvent
 
 // describeRolloutEntry is like [request.describeEntry] for a change to a rollout. An object's history includes the
 // steps that delivered it, because a stored change may reach a cluster much later, or never. The history of all objects
-// includes only the actions of users.
+// includes only the actions of users, and the hub's decisions to stop or end a rollout.
 func (r *request) describeRolloutEntry(
 	q *historyQuery,
 	entry response.HistoryEntry,
@@ -212,9 +212,10 @@ func (r *request) describeRolloutEntry(
 
 	isRequested := func(p intent.Path) bool { return q.covers(p) && r.CanRead(p) }
 	hasProgressed := update.Wave > 0 || (update.Phase != previous.Progress.Phase && update.Phase != waves.Soaking)
+	hasStopped := update.PreviousPhase != "" && update.Phase != waves.Progressing && update.Phase != waves.Soaking
 	switch {
 	case q.covers(entry.Path):
-		return entry, (q.top != "" || entry.By != rollout.Author) && r.canReadRollout(after)
+		return entry, (q.top != "" || entry.By != rollout.Author || hasStopped) && r.canReadRollout(after)
 	case !hasProgressed || !slices.ContainsFunc(cmp.Or(previous.Hold, now.Hold).Paths(), isRequested):
 		return entry, false
 	case !r.canReadRollout(after):

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
@@ -192,4 +193,26 @@ func TestHistoryListsSteps(t *testing.T) {
 	reached.Clusters, reverted.Clusters, reverted.Reason = nil, nil, ""
 	diff(t, "the steps for a tenant", []response.RolloutUpdate{reached, paused, reverted}, steps(viewer, "/v2/projects/shop/history"))
 	diff(t, "the steps for another tenant", []response.RolloutUpdate(nil), steps(s.withToken(issuer.Token("viewer-elsewhere")), "/v2/history?path=/v2/projects/shop"))
+}
+
+// TestHistoryListsEndOfRollout checks that the history of all objects shows that the hub has ended a rollout, but not each of its steps.
+func TestHistoryListsEndOfRollout(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	location := s.must(202, "POST", "/v2/apply"+serverFirst, basketWithCanary).header.Get("Location")
+	for len(s.store.State().ActiveRollouts()) > 0 {
+		promote := &rules.RolloutControl{Rollout: intent.Path(location), Action: waves.Promote}
+		command := rules.Command{Kind: rules.ControlRollout, At: time.Now(), By: rollout.Author, Control: promote}
+		if _, err := rules.Commit(t.Context(), s.store, command); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	var phases []waves.Phase
+	for _, e := range itemsOf[struct{ Rollout *response.RolloutUpdate }](t, s.must(200, "GET", "/v2/history", "")) {
+		if e.Rollout != nil {
+			phases = append(phases, e.Rollout.Phase)
+		}
+	}
+	diff(t, "the rollout's phases", []waves.Phase{waves.Succeeded, waves.Progressing}, phases)
 }
