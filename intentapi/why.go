@@ -77,7 +77,7 @@ func getCallers(r *request) (*rest.Response, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	callers.Notes = r.pastNotes()
+	callers.Notes = append(callers.Notes, r.pastNotes()...)
 	return &rest.Response{Status: http.StatusOK, Body: callers}, nil
 }
 

@@ -58,7 +58,7 @@ func TestWhy(t *testing.T) {
 			{"kind":"gateway","cluster":"acme/edge-1","verdict":"allowed","message":"the gateway at 192.0.2.1 routes to the service"},
 			{"kind":"tls","cluster":"acme/edge-1","verdict":"allowed","message":"mutual TLS, as cluster.local/ns/shop/sa/web"},
 			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`"}]}],
-		"notes":["No agent reports facts for acme/edge-2 and acme/edge-1, so pods and certificates there were not checked."],
+		"factNotes":["No agent reports facts for acme/edge-2 and acme/edge-1, so pods and certificates there were not checked."],
 		"clusters":[{"cluster":"acme/edge-2","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}},
 			{"cluster":"acme/edge-1","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent is reporting for the cluster"}}]}`),
 		s.must(200, "GET", whyBasket+"&method=GET&path=/basket/1", "").decoded(t))
@@ -249,7 +249,7 @@ func TestWhyBeforeAnyAcknowledgment(t *testing.T) {
 		"NotAcknowledged",
 		"acme/edge-1 is disconnected from the hub (last seen at T), so it may be switched off or unreachable.",
 		"No agent reports facts for acme/edge-2 and acme/edge-1, so pods and certificates there were not checked.",
-	}, append([]string{string(e.Cause)}, e.Notes...))
+	}, append([]string{string(e.Cause)}, e.FactNotes...))
 }
 
 // TestWhyWhileDisconnected asks about calls into, out of and inside a cluster that has lost its connection to the hub.
@@ -281,7 +281,7 @@ func TestWhyWhileDisconnected(t *testing.T) {
 		"acme/edge-1: The facts may be out of date: the agent last reported at T.",
 		"acme/edge-1: The agent has not reported on some services, clients or gateways yet.",
 		"acme/edge-1 is disconnected from the hub (last seen at T). The answer assumes that the cluster is running with the configuration that it last acknowledged.",
-	}, e.Notes)
+	}, e.FactNotes)
 
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	diff(t, "after its reboot", []string{

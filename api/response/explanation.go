@@ -36,6 +36,8 @@ type Explanation struct {
 	// The outcome once all clusters have received the stored intents. Omitted if nothing would change.
 	Pending *PendingCall `json:"pending,omitempty"`
 	Notes   []string     `json:"notes,omitempty"` // assumptions and limitations that apply to this explanation
+	// Remarks on the facts that the clusters report, such as which facts are missing.
+	FactNotes []string `json:"factNotes,omitempty"`
 }
 
 // An Outcome is the verdict on a call or on one of its hops.
@@ -129,7 +131,8 @@ type Callers struct {
 	Host          string         `json:"host"`    // the host name in the query, or else the global name of the service
 	Callers       []CallerAccess `json:"callers"` // a row for each app, port and outcome
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
-	Notes         []string       `json:"notes,omitempty"` // with `at`, what the answer is based on
+	// The callers that are not apps in the mesh, and so have no row. With `at`, also what the answer is based on.
+	Notes []string `json:"notes,omitempty"`
 }
 
 // CallerAccess is the outcome of one app's calls from a set of clusters to one port.

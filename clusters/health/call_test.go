@@ -3,6 +3,7 @@ package health_test
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -71,7 +72,7 @@ func describeCall(e *response.Explanation) string {
 			}
 		}
 	}
-	return strings.Join(append(lines, e.Notes...), "\n    ") + "\n"
+	return strings.Join(slices.Concat(lines, e.FactNotes, e.Notes), "\n    ") + "\n"
 }
 
 // TestHiddenFacts checks that a user learns that a call fails, but sees no details about pods whose intents the

@@ -289,6 +289,48 @@ func rawPolicy(spec string) string {
 	return raw("extra", "security.istio.io/v1", "AuthorizationPolicy", spec)
 }
 
+// TestWhyOutsideCallers checks that the list of callers mentions each way to a service that needs no app in the mesh.
+func TestWhyOutsideCallers(t *testing.T) {
+	const (
+		catalog = "Service catalog: {port: 8080, protocol: HTTP, targetPort: 8080, "
+		office  = "{name: office, cidrs: [10.0.0.0/8], allow: [GET /items]"
+	)
+	s := newWhySession(t)
+	s.deliver(catalog + "clients: [frontend], expose: {hosts: [shop.example]}}")
+	s.print("--callers catalog") // without an ingress gateway, nobody can use the host
+
+	s.deliver("Cluster center: {region: north, zone: a, trustDomain: center.example, gateways: [" +
+		"{name: eastwest, role: eastwest, addresses: [192.0.2.1]}, {name: ingress, role: ingress, addresses: [192.0.2.9]}]}")
+	s.print("--callers catalog")
+	s.deliver(catalog + "clients: [frontend, " + office + "}], expose: {hosts: [shop.example, www.shop.example], pathPrefix: /items}}")
+	s.print("--callers catalog")
+	s.print("--callers catalog --cluster shop-1")
+
+	s.write(catalog + "clients: [frontend], openPorts: [9090]}") // center has not received this change
+	s.print("--callers catalog")
+	s.deliver(catalog + "clients: [frontend, " + office + ", plaintext: true}]}")
+	s.print("--callers catalog")
+	s.deliver(catalog + "clients: [frontend], authorization: audit}")
+	s.print("--callers catalog")
+	s.deliver(catalog + "clients: [frontend]}")
+	s.print("--callers catalog")
+}
+
+// TestWhyUnverifiedNotes checks that the table has the notes of the answer, even if no cluster has ever connected.
+func TestWhyUnverifiedNotes(t *testing.T) {
+	s := startWhySession(t)
+	s.write("Service catalog: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [frontend], keptPolicies: [{name: no-admin, action: DENY}]}")
+	s.write("Service stock: {port: 5432, protocol: TCP, targetPort: 5432, clients: [admin]}")
+	for _, question := range []string{"admin catalog GET /admin", "frontend stock", "admin stock GET /"} {
+		var e response.Explanation
+		s.decode(question, &e)
+		table := s.why(question).Stdout
+		if len(e.Notes) == 0 || slices.ContainsFunc(e.Notes, func(note string) bool { return !strings.Contains(table, note) }) {
+			t.Errorf("why %s has the notes %q, and prints:\n%s", question, e.Notes, table)
+		}
+	}
+}
+
 // TestWhyNewcomer queries a node to which no cluster has ever connected.
 func TestWhyNewcomer(t *testing.T) {
 	s := newWhySession(t)

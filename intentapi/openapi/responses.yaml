@@ -732,7 +732,7 @@ Callers:
       items:
         type: string
       type: array
-      description: With `at`, what the answer is based on.
+      description: The callers that are not apps in the mesh, and so have no row. With `at`, also what the answer is based on.
   additionalProperties: false
   type: object
   required:
@@ -1658,6 +1658,11 @@ Explanation:
         type: string
       type: array
       description: Assumptions and limitations that apply to this explanation.
+    factNotes:
+      items:
+        type: string
+      type: array
+      description: Remarks on the facts that the clusters report, such as which facts are missing.
   additionalProperties: false
   type: object
   required:

@@ -74,6 +74,17 @@ func TestWhy(t *testing.T) {
 	p.do("the error in place of the verdict", "!document.getElementById('verdict') && document.querySelector('[role=status] .refused')", "")
 }
 
+// TestOutsideCallers checks that a service's page mentions the callers that have no row.
+func TestOutsideCallers(t *testing.T) {
+	node := startExample(t)
+	fleet := testfile.Read(t, "../../deploy/example/fleet.yaml")
+	node.Run(t, strings.Replace(fleet, "  targetPort: 8080\n", "  targetPort: 8080\n  openPorts: [9090]\n", 1), "apply", "--confirm", "-f", "-")
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + catalogPage)
+	p.see("The intents also admit every caller at pod port 9090 (openPorts).")
+	p.checkAccessibility("a service with an open port")
+}
+
 // TestWhyOnPhone finds a service on a narrow screen, and asks about a caller that runs on two clusters.
 func TestWhyOnPhone(t *testing.T) {
 	node := startExample(t)

@@ -208,7 +208,8 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 		writeCallingClusters(w, e)
 		fmt.Fprintln(w)
 		writeLine(w, "The real call may behave differently: %s.", e.Message)
-		if !slices.ContainsFunc(e.Clusters, hasEvidence) { // each hop would only repeat the caveat
+		if !slices.ContainsFunc(e.Clusters, hasEvidence) { // the hops and the missing facts would only repeat the caveat
+			writeNotes(w, e.Notes)
 			return
 		}
 		writeLine(w, "%s", e.Fix)
@@ -237,7 +238,7 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 			notes = append(notes, describeEvidence(c))
 		}
 	}
-	writeNotes(w, append(notes, e.Notes...))
+	writeNotes(w, slices.Concat(notes, e.FactNotes, e.Notes))
 
 	if !isUnverified && e.Pending != nil {
 		writePendingCall(w, e.Pending)

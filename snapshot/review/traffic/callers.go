@@ -17,8 +17,8 @@ import (
 const maxCallerTraces = 5000
 
 // ListCallers reports who may call the service in q, from q.Cluster or, if that is empty, from any cluster. It
-// explains the calls of every declared client, and the calls of other apps unless the intents refuse them. It
-// returns the same errors as [Explain], and [ErrTooLarge].
+// explains the calls of every declared client, and the calls of other apps unless the intents refuse them. Its
+// notes describe the callers that are not apps in the mesh. It returns the same errors as [Explain], and [ErrTooLarge].
 func ListCallers(ctx context.Context, sources QueryContext, q Question) (*response.Callers, error) {
 	in := newCallQuery(sources)
 	in.isList = true
@@ -41,6 +41,9 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 	servers := in.servingClusters(service)
 	states := in.acknowledgedStates(servers)
 	out := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}
+	if !service.isExternal() {
+		out.Notes = in.describeOutsiders(service, states)
+	}
 	traces := 0
 	candidates := in.findCandidates(service, states, servers)
 	for _, c := range candidates {

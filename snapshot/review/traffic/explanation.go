@@ -101,6 +101,7 @@ func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *tra
 		Destinations: actual.destinations,
 		Omitted:      actual.omitted,
 		Notes:        actual.notes,
+		FactNotes:    actual.factNotes,
 	}
 	if in.IsPast {
 		e.Clusters = []response.ClusterEvidence{}

@@ -27,6 +27,7 @@ type trace struct {
 	omitted      int
 	judged       []intent.Path // the clusters whose configuration the trace has read
 	notes        []string
+	factNotes    []string // from [QueryContext.Examine]
 	unlisted     *request // the request that no client rule allows, as the service sees it
 }
 
@@ -157,7 +158,9 @@ func (t *trace) addDestination(leg Leg, d response.Destination) (result response
 		leg.IsFromGateway = t.app.isGateway
 		leg.IsListed = t.isList
 		for _, note := range t.Examine(leg, &d) {
-			t.addNote("%s", note)
+			if !slices.Contains(t.factNotes, note) {
+				t.factNotes = append(t.factNotes, note)
+			}
 		}
 	}
 	t.destinations = append(t.destinations, d)

@@ -35,13 +35,23 @@ func (c *serviceCalls) addOthers(ports []v1.ServicePort) {
 			}
 			key := callKey{from: node, to: c.to, host: r.OwnHost, port: port.Port}
 			c.add(key, c.service.Path, port.Protocol, cluster, way)
-			if r.Service.HasSidecar() {
-				key.from = c.otherNode(response.NodePlaintext, "callers without a sidecar")
-				c.add(key, c.service.Path, port.Protocol, cluster, c.plaintextWay(cluster, port, ""))
-			}
 		}
+		c.addPlaintext(cluster, ports)
 	}
 	c.addNeighbors(node, ports, mayAdmitAny)
+}
+
+// addPlaintext adds the calls of workloads without a sidecar to the pods on cluster.
+func (c *serviceCalls) addPlaintext(cluster intent.Path, ports []v1.ServicePort) {
+	r := c.from(cluster)
+	if !r.Service.HasSidecar() {
+		return
+	}
+	from := c.otherNode(response.NodePlaintext, "callers without a sidecar")
+	for _, port := range ports {
+		key := callKey{from: from, to: c.to, host: r.OwnHost, port: port.Port}
+		c.add(key, c.service.Path, port.Protocol, cluster, c.plaintextWay(cluster, port, ""))
+	}
 }
 
 // addNeighbors adds the calls of other workloads in the clients' namespaces, from clusters where the service

@@ -40,6 +40,7 @@ function callerRow(row, { service, host, method, path, clusterGroups = [] }) {
 export function callersPanel(answer, title = 'Callers') {
   return panel(title, answer.callers.length
     ? table(`${title} of ${answer.host}`, ['Client', 'Clusters', 'Port', 'Verdict', 'Reason'], answer.callers.map((row) => callerRow(row, answer)))
-    : h('p.faint', 'This service has no callers.'),
+    : h('p.faint', 'No app in the mesh may call this service.'),
+  answer.notes?.map((note) => h('p.notice.warned', icon('warning'), h('span', note))),
   h('p.hint', 'This table is based on the configuration that the clusters have acknowledged, and on the facts that they report. Select a client to see each hop of its call.'));
 }

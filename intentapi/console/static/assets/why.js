@@ -79,7 +79,7 @@ function verdictSection(e) {
   return h('section.panel', { 'aria-labelledby': 'verdict' },
     h('h2', { id: 'verdict' }, outcomeBadge(e), ` ${e.client}${e.callers ? '' : ` on ${shortName(e.cluster ?? '')}`} calls ${call}`),
     h('p', describe(e.message)), decider(e), e.fix && h('p', h('b', 'Fix: '), e.fix),
-    e.notes?.map((note) => h('p.notice.warned', icon('warning'), h('span', describe(note)))));
+    [...e.factNotes ?? [], ...e.notes ?? []].map((note) => h('p.notice.warned', icon('warning'), h('span', describe(note)))));
 }
 
 /** Shows what would allow the call: lines for the service's document, or the document of a new external service. */
@@ -91,7 +91,7 @@ function suggestionPanel(suggestion) {
 
 function explanationPanels(e) {
   return [
-    e.callers && callersPanel(e, 'Calling clusters'),
+    e.callers && callersPanel({ ...e, notes: [] }, 'Calling clusters'),
     e.destinations.length > 0 && panel(e.callers ? `Hops from ${shortName(e.cluster)}` : 'Hops', e.destinations.map((to) => [h('h3', describeDestination(to)), hopTable(describeDestination(to), to.hops)]),
       e.omitted > 0 && h('p.faint', `The call may reach ${count(e.omitted, 'other cluster')}.`)),
     e.pending && panel('After the pending changes', h('p', outcomeBadge(e.pending), ' ', describe(e.pending.message)),
