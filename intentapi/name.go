@@ -140,33 +140,41 @@ func (r *request) notFound(reference document.Reference, deleted response.Delete
 // suggestNames returns ": did you mean NAME?", or "". It searches all projects and groups that the caller may
 // read, and then all kinds, because the user may have specified the wrong project, group or kind.
 func (r *request) suggestNames(reference document.Reference, deleted response.DeletedObjects) string {
-	absent, _ := reference.Path()
-	for _, kinds := range [][]intent.Kind{{reference.Kind}, searchedKinds} {
-		s := &search{request: r, kinds: kinds, includesAbsent: deleted != response.WithoutDeleted}
-		found := slices.DeleteFunc(slices.Collect(s.candidates(s.similarTo(reference.Name))), func(o response.FoundObject) bool {
-			return o.Path == absent
-		})
-		if len(found) > 0 {
-			return ": did you mean " + strings.Join(listNames(found, maxSuggestions), " or ") + "?"
-		}
+	if suggestion := r.suggestAmong([]intent.Kind{reference.Kind}, reference, deleted); suggestion != "" {
+		return suggestion
 	}
-	return ""
+	return r.suggestAmong(searchedKinds, reference, deleted)
+}
+
+// suggestAmong is like [request.suggestNames], but searches only kinds.
+func (r *request) suggestAmong(kinds []intent.Kind, reference document.Reference, deleted response.DeletedObjects) string {
+	absent, _ := reference.Path()
+	s := &search{request: r, kinds: kinds, includesAbsent: deleted != response.WithoutDeleted}
+	found := slices.DeleteFunc(slices.Collect(s.candidates(s.similarTo(reference.Name))), func(o response.FoundObject) bool {
+		return o.Path == absent
+	})
+	if len(found) == 0 {
+		return ""
+	}
+	return ": did you mean " + strings.Join(listNames(found, maxSuggestions), " or ") + "?"
 }
 
 // suggestReferences adds similar names to the violations in err that refer to objects that don't exist. Each suggestion
-// requires a search, so only the first violations receive one.
+// requires a search, so only the first few of these objects receive one.
 func (r *request) suggestReferences(err error) {
 	rejection, ok := errors.AsType[*intent.Error](err)
 	if !ok {
 		return
 	}
-	for i, v := range rejection.Violations[:min(len(rejection.Violations), maxSuggestions)] {
-		if v.Missing == "" {
-			continue
+	suggestions := map[intent.Path]string{}
+	for i, v := range rejection.Violations {
+		missing := intent.Path(v.Missing)
+		if _, isKnown := suggestions[missing]; !isKnown && missing != "" && len(suggestions) < maxSuggestions {
+			suggestions[missing] = r.suggestAmong([]intent.Kind{missing.Kind()}, referenceTo(missing), response.WithoutDeleted)
 		}
-		if suggestion := r.suggestNames(referenceTo(intent.Path(v.Missing)), response.WithoutDeleted); suggestion != "" {
+		if suggestions[missing] != "" {
 			fault, _, _ := strings.Cut(v.Message, ": ") // the suggestion replaces the advice to create the object
-			rejection.Violations[i].Message = fault + suggestion
+			rejection.Violations[i].Message = fault + suggestions[missing]
 		}
 	}
 }

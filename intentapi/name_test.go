@@ -38,12 +38,13 @@ func TestMisspelledReferences(t *testing.T) {
 	s.withToken(issuer.Token("root")).must(200, "POST", "/v2/apply", groupDocuments("bank", "vault"))
 	const (
 		head    = "apiVersion: meshwright.io/v1\n"
-		placed  = head + "kind: Group\nmetadata: {name: test, project: shop}\nspec: {placements: [{apps: [web], clusters: [%s]}]}"
+		placed  = head + "kind: Group\nmetadata: {name: test, project: shop}\nspec: {placements: [{apps: [a, b, c, d], clusters: [%s]}]}"
 		service = head + "kind: Service\nmetadata: {name: basket, project: shop, group: production}\nspec: {port: 80, protocol: HTTP, %s}"
 		remote  = "clients: [{name: teller, group: valut}]"
 	)
 	for _, c := range []struct{ caller, document, want string }{
 		{"root", fmt.Sprintf(placed, "acme/egde-1"), "cluster acme/egde-1 not found: did you mean cluster acme/edge-1?"},
+		{"root", fmt.Sprintf(placed, "acme/basket"), "cluster acme/basket not found"},
 		{"root", fmt.Sprintf(placed, "acme/warehouse"), "cluster acme/warehouse not found"},
 		{
 			"root", fmt.Sprintf(service, "routes: [{name: a, split: [{weight: 100, cluster: acme/egde-2}]}]"),
@@ -52,8 +53,9 @@ func TestMisspelledReferences(t *testing.T) {
 		{"root", fmt.Sprintf(service, remote), "group shop/valut not found: did you mean group bank/vault?"},
 		{"editor", fmt.Sprintf(service, remote), "group shop/valut not found"},
 	} {
-		if got := s.withToken(issuer.Token(c.caller)).do("POST", "/v2/apply", c.document).report(t); !strings.HasSuffix(got, ": "+c.want) {
-			t.Errorf("%s applies\n%s\nand receives %q, want a last error %q", c.caller, c.document, got, c.want)
+		got := s.withToken(issuer.Token(c.caller)).do("POST", "/v2/apply", c.document).report(t)
+		if strings.Count(got, "\n") != 1 || !strings.HasSuffix(got, ": "+c.want) {
+			t.Errorf("%s applies\n%s\nand receives %q, want only the error %q", c.caller, c.document, got, c.want)
 		}
 	}
 }

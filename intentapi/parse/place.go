@@ -2,6 +2,7 @@ package parse
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -92,7 +93,11 @@ func (p Place) Locate(detail string, violations []field.Violation) (located []fi
 		return []field.Violation{p.Violation("", detail)}
 	}
 	for _, v := range violations[:min(len(violations), document.MaxViolations)] {
-		located = append(located, p.Violation(v.Field, v.Message))
+		// One entry of a document, such as a placement with several apps, may be stored as several.
+		next := p.Violation(v.Field, v.Message)
+		if !slices.ContainsFunc(located, func(other field.Violation) bool { return other.String() == next.String() }) {
+			located = append(located, next)
+		}
 	}
 	return located
 }
