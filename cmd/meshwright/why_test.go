@@ -314,6 +314,27 @@ func TestWhyOutsideCallers(t *testing.T) {
 	s.print("--callers catalog")
 	s.deliver(catalog + "clients: [frontend]}")
 	s.print("--callers catalog")
+
+	// Another service opens the same port of the pods, and a third opens another port.
+	s.deliver(`Service web: {app: catalog, port: 80, protocol: HTTP, targetPort: 8080, expose: {hosts: [web.example]}, openPorts: [9090]}
+		Service images: {app: catalog, port: 81, protocol: HTTP, targetPort: 8081, expose: {hosts: [images.example]}}`)
+	s.print("--callers catalog")
+	s.print("--callers web --port 9090")
+
+	s.deliver("Service admin: {port: 8080, protocol: HTTP, targetPort: 8080, mesh: none, openPorts: [9090], clients: [{name: office, cidrs: [10.0.0.0/8]}]}")
+	s.print("--callers admin")
+}
+
+// TestWhyOutsideCallersByCluster checks that the list of callers says on which clusters outside callers have which access.
+func TestWhyOutsideCallersByCluster(t *testing.T) {
+	const ingress = "gateways: [{name: ingress, role: ingress, addresses: [192.0.2.9]}]}"
+	s := newWhySession(t)
+	s.deliver(`Cluster shop-1: {region: north, zone: b, trustDomain: shop-1.example, ` + ingress + `
+		Cluster shop-2: {region: south, zone: a, trustDomain: shop-2.example, ` + ingress + `
+		Group prod: {placements: [{apps: [catalog, admin, frontend], clusters: [center]}, {apps: [stock], clusters: [shop-1, shop-2]}]}
+		Service stock: {port: 8080, protocol: HTTP, targetPort: 8080, expose: {hosts: [stock.example]}}
+		` + rawPolicy("{selector: {matchLabels: {app: stock}}, action: DENY, rules: [{to: [{operation: {paths: [/admin], ports: ['8080']}}]}]}"))
+	s.print("--callers stock")
 }
 
 // TestWhyUnverifiedNotes checks that the table has the notes of the answer, even if no cluster has ever connected.

@@ -81,7 +81,7 @@ func TestOutsideCallers(t *testing.T) {
 	node.Run(t, strings.Replace(fleet, "  targetPort: 8080\n", "  targetPort: 8080\n  openPorts: [9090]\n", 1), "apply", "--confirm", "-f", "-")
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + catalogPage)
-	p.see("The intents also admit every caller at pod port 9090 (openPorts).")
+	p.see("On shop-1, for any caller at pod port 9090: openPorts lists the port.")
 	p.checkAccessibility("a service with an open port")
 }
 

@@ -9,87 +9,144 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // describeOutsiders returns a sentence for each way in which callers that are not apps in the mesh may reach the subject's
 // service. [Explain] can't follow their calls. states starts with the latest State, see [callQuery.acknowledgedStates].
 func (in *callQuery) describeOutsiders(s *subject, states []*state.State) (notes []string) {
-	isListed := map[string]bool{}
+	described := map[outsideAccess][]intent.Path{}
 	for i, st := range states {
 		service := s.serviceIn(st)
 		if service == nil {
 			continue
 		}
-		source := "The intents"
+		lead := "On"
 		if i > 0 {
-			source = "Clusters that lack the latest change"
+			lead = "Without the latest change, on"
 		}
 
-		b := newGraphBuilder(st, newFleet(in.CanSee, st))
-		for _, access := range b.outsideAccess(service) {
-			if !isListed[access] {
-				isListed[access] = true
-				notes = append(notes, source+" also admit "+access+".")
+		found := newOutsiders(newGraphBuilder(st, newFleet(in.CanSee, st)), service)
+		for _, access := range found.order {
+			isDescribed := func(cluster intent.Path) bool { return contains(described[access], cluster) }
+			clusters := slices.DeleteFunc(sorted.Unique(found.clusters[access]), isDescribed)
+			if len(clusters) > 0 {
+				described[access] = state.UniteClusters(described[access], clusters)
+				where := st.DescribeClusters(clusters)
+				notes = append(notes, fmt.Sprintf("%s %s, for %s: %s.", lead, where, access.callers, access.permissions))
 			}
 		}
 	}
 	return notes
 }
 
-// outsideAccess returns a phrase for each kind of caller without an identity that service admits. The builder must be empty.
-func (s *graphBuilder) outsideAccess(service *intent.Object) (phrases []string) {
-	parts := s.state.IntentsOfService(service)
-	var units []intent.Path
-	var clusters clusterLists
-	for _, part := range parts {
-		units = append(units, part.Path)
-		clusters.Add(s.state.ServerClusters(part))
+// An outsideAccess says in words what some callers without an identity may do.
+type outsideAccess struct{ callers, permissions string }
+
+// outsiders holds the access that callers without an identity have to a service's pods, according to one State.
+type outsiders struct {
+	builder  *graphBuilder
+	order    []outsideAccess
+	clusters map[outsideAccess][]intent.Path // the serving clusters
+}
+
+// newOutsiders finds the access to service. It uses up builder, which must be empty.
+func newOutsiders(builder *graphBuilder, service *intent.Object) *outsiders {
+	st := builder.state
+	onSamePods := append(slices.Collect(st.ServicesWithCommonPods(service)), service)
+	var podPorts []string
+	for _, part := range st.IntentsOfService(service) {
+		podPorts = append(podPorts, plan.TargetPorts(part.ServiceSpec().AllPorts())...)
 	}
-	s.choose(units, clusters.Union())
-	for _, part := range parts {
-		s.newServiceCalls(part).addOutsiders()
+	hasOtherPorts := func(o *intent.Object) bool { return len(plan.CommonPorts(podPorts, o)) == 0 }
+	onSamePorts := slices.DeleteFunc(slices.Clone(onSamePods), hasOtherPorts)
+
+	var units []intent.Path
+	var servers clusterLists
+	for _, o := range onSamePods {
+		units = append(units, o.Path)
+		servers.Add(st.ServerClusters(o))
+	}
+	builder.choose(units, servers.Union())
+
+	found := &outsiders{builder: builder, clusters: map[outsideAccess][]intent.Path{}}
+	found.addCalls(onSamePorts)
+	found.addNetworkClients(onSamePorts)
+	found.addOpenPorts(onSamePods)
+	return found
+}
+
+// add records access on the clusters that representative stands for.
+func (o *outsiders) add(access outsideAccess, representative string) {
+	if o.clusters[access] == nil {
+		o.order = append(o.order, access)
+	}
+	o.clusters[access] = append(o.clusters[access], o.builder.members[representative]...)
+}
+
+// addOnServers records access on the clusters of service that the user may see.
+func (o *outsiders) addOnServers(access outsideAccess, service *intent.Object) {
+	for _, cluster := range o.builder.among(o.builder.state.ServerClusters(service)) {
+		if o.builder.canSee(cluster, service.Path) {
+			o.add(access, cluster.ClusterName())
+		}
+	}
+}
+
+// addCalls adds the calls through ingress gateways, and the calls from workloads without a sidecar to pods with a proxy.
+func (o *outsiders) addCalls(services []*intent.Object) {
+	b := o.builder
+	for _, service := range services {
+		c := b.newServiceCalls(service)
+		c.to = string(service.Path) // services may share a host
+		for _, cluster := range b.among(c.servers) {
+			if c.mayAdmitOthers(cluster) && b.canSee(cluster, service.Path) {
+				c.addPlaintext(cluster, service.ServiceSpec().AllPorts())
+			}
+		}
+		if service.ServiceSpec().IsExposed() {
+			c.addIngress()
+		}
 	}
 
-	groups := newClusterGroups(s.fleet, nil)
-	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {
-		from, ways := s.nodes[key.from], s.calls[key].ways
+	groups := newClusterGroups(b.fleet, nil)
+	for _, key := range slices.SortedFunc(maps.Keys(b.calls), callKey.compare) {
+		from, ways := b.nodes[key.from], b.calls[key].ways
+		callers := fmt.Sprintf("%s at %s:%d%s", from.Title(), key.host, key.port, key.paths)
 		for _, cluster := range sortedKeys(ways) {
 			if way := ways[cluster]; mayBePossible(&way) {
 				words := append(accessWords(&way, viewpoint{groups, cluster}), unevaluatedWords(way.NotEvaluated)...)
-				phrases = append(phrases,
-					fmt.Sprintf("%s at %s:%d%s: %s", from.Title(), key.host, key.port, key.paths, strings.Join(words, "; ")))
+				o.add(outsideAccess{callers, strings.Join(words, "; ")}, cluster)
 			}
 		}
 	}
-
-	for _, cluster := range s.representatives {
-		_, open := s.otherPorts(s.state.Namespace(service.Path), s.state.PodLabels(service), cluster)
-		var ports []string
-		for _, port := range slices.Compact(slices.Sorted(slices.Values(open))) {
-			ports = append(ports, strconv.Itoa(port))
-		}
-		if len(ports) > 0 && s.canSee(cluster, service.Path) {
-			phrases = append(phrases, "every caller at pod "+plan.NamePorts(ports)+" (openPorts)")
-		}
-	}
-	return phrases
 }
 
-// addOutsiders adds the calls that don't come from an app on a cluster.
-func (c *serviceCalls) addOutsiders() {
-	spec := c.service.ServiceSpec()
-	for client := range c.state.List(intent.KindClient, c.service.Path) {
-		if !client.ClientSpec().IngressGateway && len(c.state.ClientClusters(client)) == 0 {
-			c.addClient(client, spec.AllPorts())
+// addNetworkClients adds the addresses that the NetworkPolicies of pods without a proxy admit.
+func (o *outsiders) addNetworkClients(services []*intent.Object) {
+	for _, service := range services {
+		if service.ServiceSpec().HasSidecar() {
+			continue
+		}
+		for client := range o.builder.state.List(intent.KindClient, service.Path) {
+			if cidrs := client.ClientSpec().CIDRs; len(cidrs) > 0 {
+				access := outsideAccess{"callers from " + joinOr(cidrs), "client " + client.Path.Name() + " lists these addresses"}
+				o.addOnServers(access, service)
+			}
 		}
 	}
-	for _, cluster := range c.among(c.servers) {
-		if c.mayAdmitOthers(cluster) && c.canSee(cluster, c.service.Path) {
-			c.addPlaintext(cluster, spec.AllPorts())
+}
+
+// addOpenPorts adds the openPorts of services, except those that have no effect because one of the services declares them.
+func (o *outsiders) addOpenPorts(services []*intent.Object) {
+	for _, service := range services {
+		for _, port := range service.ServiceSpec().OpenPorts {
+			number := strconv.Itoa(port)
+			declaresPort := func(other *intent.Object) bool { return len(plan.CommonPorts([]string{number}, other)) > 0 }
+			if !slices.ContainsFunc(services, declaresPort) {
+				o.addOnServers(outsideAccess{"any caller at pod port " + number, "openPorts lists the port"}, service)
+			}
 		}
-	}
-	if spec.IsExposed() {
-		c.addIngress()
 	}
 }

@@ -182,6 +182,10 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 			}
 		}
 	}
+	if slices.Contains(s.service.ServiceSpec().OpenPorts, number) && in.canRead(s.service.Path) {
+		return nil, intent.Errorf(intent.Invalid, "calls to the openPorts of %s are not evaluated: specify %s",
+			document.Name(s.service.Path), joinOr(others))
+	}
 	return nil, intent.Errorf(intent.NotFound, "%s has no port %d: specify %s", document.Name(s.service.Path), number, joinOr(others))
 }
 
