@@ -70,4 +70,4 @@ func (p Path) Qualifier() string {
 }
 
 // GroupPath returns the path of a group.
-func GroupPath(project, group string) Path { return ProjectPath(project).Child(KindGroup, group) }
+func GroupPath(project, group string) Path { return Path("/v2/projects/" + project + "/groups/" + group) }

@@ -9,7 +9,7 @@ import (
 
 // FormatLabels returns the canonical form of pod labels: key=value pairs, sorted and separated by commas.
 func FormatLabels(labels map[string]string) string {
-	pairs := make([]string, 0, len(labels))
+	pairs := make([]string, 0, 4) // a constant size stays on the stack
 	for key, value := range labels {
 		pairs = append(pairs, key+"="+value)
 	}

@@ -3,7 +3,6 @@ package diff
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"iter"
 	"slices"
 
@@ -151,7 +150,10 @@ func (p classPair) difference() string {
 		for _, o := range []*resource.Resource{c.Old, c.New} {
 			key = append(key, '|')
 			if o != nil {
-				key = fmt.Append(append(key, o.Hash[:]...), o.Origins)
+				key = append(key, o.Hash[:]...)
+				for _, origin := range o.Origins {
+					key = append(append(key, origin...), 0)
+				}
 			}
 		}
 	}

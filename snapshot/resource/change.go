@@ -1,5 +1,7 @@
 package resource
 
+import "slices"
+
 // Change is one object before and after a write. Old is nil for a new object, and New is nil for a deleted one.
 type Change struct{ Old, New *Resource }
 
@@ -11,6 +13,7 @@ func Compare(old, next []*Resource) (changes []Change) {
 	}
 	keyOf := func(o *Resource) key { return key{id: o.Type.ID, namespace: o.Namespace, name: o.Name} }
 	removed := make(map[key]*Resource, len(old))
+	changes = slices.Grow(changes, max(0, len(next)-len(old)))
 	for _, o := range old {
 		removed[keyOf(o)] = o
 	}

@@ -3,6 +3,8 @@ package traffic
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -137,17 +139,21 @@ type clusterLists struct{ sorted.Lists[intent.Path] }
 
 // addUnits adds the clusters that make or serve calls to the services and external services among the given units.
 func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
+	apps := sets.New[state.App]() // an app calls many services
 	for _, path := range units {
 		switch unit := st.Get(path); {
 		case unit == nil:
 		case unit.Kind() == intent.KindExternalService:
 			c.Add(st.ExternalServiceClusters(unit))
 		case unit.Kind() == intent.KindService:
-			c.Add(st.ServerClusters(unit))
+			apps.Insert(state.App{Group: path.Group(), Name: unit.ServiceSpec().App})
 			for client := range st.List(intent.KindClient, path) {
-				c.Add(st.ClientClusters(client))
+				apps.Insert(state.ClientApp(client))
 			}
 		}
+	}
+	for app := range apps {
+		c.Add(st.ClustersOfApp(app.Group, app.Name))
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // An arrow stands for all calls from one node to another.
@@ -53,7 +52,7 @@ func MeasureGraph(ctx context.Context, st *state.State, q Query) (*response.Grap
 }
 
 // addClientArrow is a [clientCollector]. A graph shows a declared client's calls whether or not they succeed, so it adds
-// them from one cluster, without details.
+// one call from one cluster, without details.
 func (q *Query) addClientArrow(c *serviceCalls, client *intent.Object, ports []v1.ServicePort) {
 	clusters := c.among(c.state.ClientClusters(client))
 	selected := slices.IndexFunc(clusters, func(cluster intent.Path) bool {
@@ -65,14 +64,7 @@ func (q *Query) addClientArrow(c *serviceCalls, client *intent.Object, ports []v
 	case selected >= 0 && hasIdentity:
 		node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
 		key := callKey{from: node, to: c.to, host: c.state.Host(c.service)}
-		from := plan.NewClient(c.state, client)
-		for _, namespace := range from.Namespaces {
-			key.identity = identity{namespace: namespace, account: from.ServiceAccount}.String()
-			for _, port := range ports {
-				key.port = port.Port
-				c.add(key, c.service.Path, "", clusters[selected], response.Way{})
-			}
-		}
+		c.add(key, c.service.Path, "", clusters[selected], response.Way{})
 	case q.Cluster == "" || contains(c.servers, q.Cluster): // the routes determine whether the cluster serves the calls
 		c.addClient(client, ports)
 	}

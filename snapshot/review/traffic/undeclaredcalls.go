@@ -162,5 +162,5 @@ func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
 			return true
 		}
 	}
-	return len(c.rawObjectsOf(c.podsOf(c.service, cluster), slices.Concat(policyTypes, proxyTypes)...)) > 0
+	return c.hasRawObjects() && len(c.rawObjectsOf(c.podsOf(c.service, cluster), slices.Concat(policyTypes, proxyTypes)...)) > 0
 }
