@@ -18,10 +18,7 @@ type clientIndex struct {
 	widespread []*intent.Object // the clients that run on too many clusters to be listed in byCluster
 }
 
-type clientIndexKey struct {
-	service   intent.Path
-	isTracked bool // an index from [State.Untracked] would hide its reads
-}
+type clientIndexKey struct{ service intent.Path }
 
 // ClientsOn returns the clients of a service that run on cluster, in path order. cluster must be a record in s. Callers must
 // not modify the result.
@@ -55,16 +52,19 @@ func ClientApp(client *intent.Object) App {
 
 // indexClients returns the index of a service's clients or, if there are only a few, a new list of them.
 func (s *State) indexClients(service intent.Path) (few []*intent.Object, index *clientIndex) {
-	key := clientIndexKey{service, s.reads != nil}
-	if known, ok := s.derived.Load(key); ok {
-		return nil, known.(*clientIndex)
-	}
-	clients := slices.Collect(s.List(intent.KindClient, service))
-	if len(clients) < minIndexedClients {
-		return clients, nil
-	}
+	index = Cached(s, clientIndexKey{service}, func() (*clientIndex, bool) {
+		clients := slices.Collect(s.List(intent.KindClient, service))
+		if len(clients) < minIndexedClients {
+			few = clients
+			return nil, false
+		}
+		return s.newClientIndex(clients), true
+	})
+	return few, index
+}
 
-	index = &clientIndex{byApp: map[App][]*intent.Object{}, byCluster: map[intent.Path][]*intent.Object{}}
+func (s *State) newClientIndex(clients []*intent.Object) *clientIndex {
+	index := &clientIndex{byApp: map[App][]*intent.Object{}, byCluster: map[intent.Path][]*intent.Object{}}
 	for _, client := range clients {
 		app := ClientApp(client)
 		index.byApp[app] = append(index.byApp[app], client)
@@ -77,6 +77,5 @@ func (s *State) indexClients(service intent.Path) (few []*intent.Object, index *
 			index.byCluster[cluster] = append(index.byCluster[cluster], client)
 		}
 	}
-	s.derived.Store(key, index)
-	return nil, index
+	return index
 }

@@ -51,21 +51,13 @@ func (c *Conflict) Field() string {
 // Conflicts returns the conflicts of o, which must be an object in s or nil. Callers must not modify the
 // result.
 func (s *State) Conflicts(o *intent.Object) []Conflict {
-	key := conflictsKey{o, s.reads != nil}
-	if known, ok := s.derived.Load(key); ok {
-		return known.([]Conflict)
-	}
-	f := s.findConflicts(o)
-	if f.isCostly {
-		s.derived.Store(key, f.found)
-	}
-	return f.found
+	return Cached(s, conflictsKey{o}, func() ([]Conflict, bool) {
+		f := s.findConflicts(o)
+		return f.found, f.isCostly
+	})
 }
 
-type conflictsKey struct {
-	intent    *intent.Object
-	isTracked bool // a result from [State.Untracked] would hide its reads
-}
+type conflictsKey struct{ intent *intent.Object }
 
 // LostConflicts returns the conflicts that cause parts of the intent o to be omitted on cluster.
 func (s *State) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Conflict) {

@@ -63,12 +63,18 @@ func (s *State) OwnerOf(result *intent.Object, o *v1.KubernetesObject) intent.Pa
 		}
 	}
 	for other := range s.GeneratorResults(cluster) {
-		_, given := get(s.index, indexKey(ByGenerated, o.Key(namespace), other.Path))
-		if given && s.precedes(other.Path.Parent(), result.Path.Parent()) {
+		if s.HasGenerated(other.Path, o.Key(namespace)) && s.precedes(other.Path.Parent(), result.Path.Parent()) {
 			return other.Path.Parent()
 		}
 	}
 	return ""
+}
+
+// HasGenerated reports whether the generator result at p contains an object with the given [v1.KubernetesObject.Key].
+func (s *State) HasGenerated(p intent.Path, key string) bool {
+	track(s.reads, objectSpace, p)
+	_, isIndexed := get(s.index, indexKey(ByGenerated, key, p))
+	return isIndexed
 }
 
 // hasRoutesIn reports whether the service's routes apply to calls from namespace on cluster.

@@ -48,23 +48,17 @@ func (c *hostClaim) isDividedFrom(other *hostClaim) bool {
 
 // hostListKey identifies the claims of a host, its services in one site, or those of the services that one cluster exposes.
 type hostListKey struct {
-	host      string
-	site      site
-	cluster   *intent.Object
-	isTracked bool // a list from [State.Untracked] would hide its reads
+	host    string
+	site    site
+	cluster *intent.Object
 }
 
 // hostList returns the result of compute, which it caches if several services share the host.
 func hostList[T any](s *State, key hostListKey, compute func() []T) []T {
-	key.isTracked = s.reads != nil
-	if known, ok := s.derived.Load(key); ok {
-		return known.([]T)
-	}
-	list := slices.Clip(compute())
-	if len(list) > 1 {
-		s.derived.Store(key, list)
-	}
-	return list
+	return Cached(s, key, func() ([]T, bool) {
+		list := slices.Clip(compute())
+		return list, len(list) > 1
+	})
 }
 
 // claimsOfHost returns the claims of the [State.ServicesWithExternalHost].

@@ -44,7 +44,7 @@ type State struct {
 	registrations tree[intent.Path, *intent.RegistrationStatus] // by cluster
 
 	selections *selections // cache of the clusters that each selector matches
-	derived    *sync.Map   // caches each [clientIndex] and [hostList], and the results of [State.Conflicts]
+	derived    *sync.Map   // the results of [Cached]
 
 	history history // the newest changes
 
