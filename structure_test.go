@@ -49,7 +49,7 @@ var soleImporters = map[string][]string{
 // purePackages and their subpackages must compute the same result from the same input on every node, regardless
 // of the environment. They must not import impurePackages.
 var (
-	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/review/admission", "snapshot/review/lint", "clusters/health"}
+	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/topology", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/review/admission", "snapshot/review/lint", "clusters/health"}
 	impurePackages = []string{"os", "math/rand", "math/rand/v2", "crypto/rand", "log", "log/slog", "net/http"}
 )
 
@@ -57,9 +57,9 @@ var (
 // Istio or Kubernetes types, and renderers must not read the store.
 var forbiddenImports = map[string][]string{
 	"snapshot/plan":             {"istio.io", "k8s.io", "sigs.k8s.io", "google.golang.org/protobuf", module + "/snapshot/resource"},
-	"snapshot/generate":         {module + "/internal/state"},
-	"snapshot/kubernetes":       {module + "/internal/state"},
-	"snapshot/internal/ambient": {module + "/internal/state"},
+	"snapshot/generate":         {module + "/internal/state", module + "/internal/topology"},
+	"snapshot/kubernetes":       {module + "/internal/state", module + "/internal/topology"},
+	"snapshot/internal/ambient": {module + "/internal/state", module + "/internal/topology"},
 }
 
 // listedPackage is a package as go list prints it.
@@ -151,7 +151,7 @@ func TestHubDoesNotImportAgent(t *testing.T) {
 // the code that explains and judges it.
 func TestEngineImportsNoReviewer(t *testing.T) {
 	reviewers := []string{"snapshot/review", "clusters/health", "clusters/delivery", "clusters/controllers", "intentapi"}
-	engine := []string{"raftstore", "internal/rules", "internal/state", "snapshot", "server"}
+	engine := []string{"raftstore", "internal/rules", "internal/state", "internal/topology", "snapshot", "server"}
 	for name, p := range listPackages(t) {
 		if !isWithinAny(name, engine) || isWithinAny(name, reviewers) {
 			continue
@@ -247,7 +247,7 @@ func TestDocsIndex(t *testing.T) {
 func TestConflictsRecordTheirMentions(t *testing.T) {
 	plainName := regexp.MustCompile(`document\.(Full|Qualified)?Name\(|Errorf\(.*\.Error\(\)`)
 	packages := listPackages(t)
-	for _, folder := range []string{"internal/rules", "internal/state"} {
+	for _, folder := range []string{"internal/rules", "internal/state", "internal/topology"} {
 		if len(packages[folder].GoFiles) == 0 {
 			t.Errorf("found no files in %s", folder)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // fleetClusters are the clusters of a random fleet. Each may run servers and
@@ -100,7 +101,7 @@ func (r *randomIntents) record(ops []intent.Op) {
 	for _, p := range []intent.Path{"g0/services/in0", "g0/services/in1", "g1/services/in0", "g1/services/in1"} {
 		if service := st.Get("/v2/projects/p/groups/" + p); service != nil {
 			host := service.ServiceSpec().ServiceName + "." + st.Namespace(service.Path) + ".svc.cluster.local"
-			for _, cluster := range st.ServerClusters(service) {
+			for _, cluster := range topology.ServerClusters(st, service) {
 				r.deployed[kubernetesService{cluster.Name(), host}] = true
 			}
 		}

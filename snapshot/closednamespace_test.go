@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -74,7 +75,7 @@ func checkClosure(rt *rapid.T, m *fleettest.MemoryStore, cache *Cache) {
 		for _, group := range plan.ClosingGroups(st, "shop", cluster) {
 			want[group.Path] = true
 		}
-		for service := range st.ServicesInNamespace("shop") {
+		for service := range topology.ServicesInNamespace(st, "shop") {
 			if plan.IsShutOff(st, service, cluster) {
 				want[service.Path] = true
 			}

@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -316,7 +317,7 @@ func TestRetainedRoutesOfRollouts(t *testing.T) {
 				t.Errorf("after %v (-want +got):\n%s", actions[:i+1], diff)
 			}
 			for route := range m.State().List(intent.KindDrainingRoute, "") {
-				since, until := m.State().DrainingRouteWait(route)
+				since, until := topology.DrainingRouteWait(m.State(), route)
 				if hasEnded := i == len(actions)-1; until.IsZero() == hasEnded || hasEnded && since != m.State().Revision() {
 					t.Errorf("after %v a draining route waits for revision %d until %v", actions[:i+1], since, until)
 				}

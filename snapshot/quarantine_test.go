@@ -12,6 +12,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -184,7 +185,7 @@ func TestQuarantineLeavesNames(t *testing.T) {
 		out = records[0].Targets
 		for o := range st.List(intent.KindDrainingRoute, "") {
 			r := o.DrainingRouteSpec()
-			for _, cluster := range append(st.FormerServers(r), st.DrainingRouteCallers(r)...) {
+			for _, cluster := range append(topology.FormerServers(st, r), topology.DrainingRouteCallers(st, r)...) {
 				out = append(out, cluster.Name())
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -23,7 +24,7 @@ func (o *Observer) Awaited(ctx context.Context, st *state.State) AwaitedFunc {
 	acknowledged := map[intent.Path]intent.Revision{}
 	return func(route *intent.Object, clusters ...intent.Path) []intent.Path {
 		clusters = slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return !st.HasAcknowledgments(cluster) })
-		since, until := st.DrainingRouteWait(route)
+		since, until := topology.DrainingRouteWait(st, route)
 		if until.IsZero() {
 			return clusters
 		}
@@ -43,11 +44,11 @@ func (o *Observer) DrainingRouteWarnings(ctx context.Context, st *state.State, p
 	isUnrelated := func(service *intent.Object) bool { return !service.Path.IsWithin(p) && !p.IsWithin(service.Path) }
 	for route := range st.List(intent.KindDrainingRoute, "") {
 		spec := route.DrainingRouteSpec()
-		services := slices.DeleteFunc(st.ServicesOfPods(spec.Pods), isUnrelated)
+		services := slices.DeleteFunc(topology.ServicesOfPods(st, spec.Pods), isUnrelated)
 		if len(services) == 0 {
 			continue
 		}
-		if callers := awaited(route, st.DrainingRouteCallers(spec)...); len(callers) > 0 {
+		if callers := awaited(route, topology.DrainingRouteCallers(st, spec)...); len(callers) > 0 {
 			out = append(out, describeDrainingRoute(st, route, services, callers)...)
 		}
 	}
@@ -59,11 +60,11 @@ func (o *Observer) describeRoutesAwaiting(ctx context.Context, st *state.State, 
 	awaited := o.Awaited(ctx, st)
 	for route := range st.List(intent.KindDrainingRoute, "") {
 		spec := route.DrainingRouteSpec()
-		services := st.ServicesOfPods(spec.Pods)
+		services := topology.ServicesOfPods(st, spec.Pods)
 		if len(services) == 0 || len(awaited(route, cluster)) == 0 {
 			continue
 		}
-		if _, isCaller := slices.BinarySearch(st.DrainingRouteCallers(spec), cluster); isCaller {
+		if _, isCaller := slices.BinarySearch(topology.DrainingRouteCallers(st, spec), cluster); isCaller {
 			out = append(out, describeDrainingRoute(st, route, services, []intent.Path{cluster})...)
 		}
 	}
@@ -73,7 +74,7 @@ func (o *Observer) describeRoutesAwaiting(ctx context.Context, st *state.State, 
 // describeDrainingRoute returns a warning for each of the services to which gateways keep routes for callers.
 func describeDrainingRoute(st *state.State, route *intent.Object, services []*intent.Object, callers []intent.Path) (out []plan.Problem) {
 	limit := "at least until rollout " + route.DrainingRouteSpec().Rollout.Name() + " has ended"
-	if _, until := st.DrainingRouteWait(route); !until.IsZero() {
+	if _, until := topology.DrainingRouteWait(st, route); !until.IsZero() {
 		limit = "at most until " + until.Format(time.RFC3339)
 	}
 
@@ -81,7 +82,7 @@ func describeDrainingRoute(st *state.State, route *intent.Object, services []*in
 		if routes := plan.DescribeDrainingRoute(st, route, service); len(routes) > 0 {
 			out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path,
 				"gateways keep the routes to %s until revision %s is acknowledged by %s, %s",
-				strings.Join(routes, " and "), route.Revision(), st.DescribeClusters(callers), limit))
+				strings.Join(routes, " and "), route.Revision(), topology.DescribeClusters(st, callers), limit))
 		}
 	}
 	return out

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/controllers/generators"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // VisitFleet calls visit with the status of each cluster in st and its number of failing problems. The
@@ -105,7 +106,7 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 	out.FailingServices, _ = services.Results()
 	if len(tooOld) > 0 {
 		out.Warnings = append(out.Warnings, warning.New(warning.AgentTooOld, "",
-			"this hub no longer supports the agent's release on "+st.DescribeClusters(tooOld)+": upgrade the agent"))
+			"this hub no longer supports the agent's release on "+topology.DescribeClusters(st, tooOld)+": upgrade the agent"))
 	}
 	out.NeedsAttention = append(out.NeedsAttention, listWorst(st, all, limit, &out.ClusterGroups)...)
 	return out
@@ -173,7 +174,7 @@ func listWorst(st *state.State, all []*equalClusters, limit int, groups *[]respo
 			}
 		}
 		out = append(out, response.ListedCluster{
-			Cluster:  st.NameClusters(groups, e.clusters)[0],
+			Cluster:  topology.NameClusters(st, groups, e.clusters)[0],
 			Sync:     e.sync,
 			Health:   e.health,
 			Problems: e.problems,

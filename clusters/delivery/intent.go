@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -42,7 +43,7 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, o
 	out.HubStatus = q.observation.hubStatus()
 
 	for _, merged := range q.mergeDeliveries(listed, options.MarksOffline) {
-		for _, name := range st.NameClusters(&out.ClusterGroups, merged.clusters) {
+		for _, name := range topology.NameClusters(st, &out.ClusterGroups, merged.clusters) {
 			d := merged.delivery
 			d.Cluster = name
 			if cluster := intent.ParseClusterName(name); st.Facts(cluster).Facts != nil {

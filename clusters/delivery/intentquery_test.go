@@ -10,6 +10,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -81,7 +82,7 @@ func TestServicesHaveObjectsOrProblems(t *testing.T) {
 			hasProblem := func(o *intent.Object) bool { return len(snap.Problems(o.Path)) > 0 }
 			for service := range st.List(intent.KindService, "") {
 				lacksObjects := plan.Concerns(st, service, cluster) && len(snap.ObjectsOf(service.Path)) == 0
-				if lacksObjects && !slices.ContainsFunc(st.IntentsOfService(service), hasProblem) {
+				if lacksObjects && !slices.ContainsFunc(topology.IntentsOfService(st, service), hasProblem) {
 					t.Errorf("RAPID_SEED=%d: %s has neither objects nor a problem on %s", seed, service.Path, cluster.Path)
 				}
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -48,7 +49,7 @@ func (c problemClusters) warnings(st *state.State, canRead func(intent.Path) boo
 	plan.SortProblems(tolerated)
 	for _, p := range tolerated {
 		if canRead(p.Intent) {
-			clusters := st.DescribeClusters(slices.Sorted(slices.Values(c[p])))
+			clusters := topology.DescribeClusters(st, slices.Sorted(slices.Values(c[p])))
 			out = append(out, warning.About(p.Name, p.Intent, "on "+clusters+", "+p.For(canRead).Message))
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -217,7 +218,8 @@ func (q *intentQuery) isLeftoverRoute(o *resource.Resource, then *snapshot.Snaps
 		return false
 	}
 	current := q.state.Get(service.Path)
-	if !intent.RestrictsCallers(cmp.Or(current, service)) || st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
+	if !intent.RestrictsCallers(cmp.Or(current, service)) ||
+		topology.IsAppOnCluster(st, service.Path.Group(), service.ServiceSpec().App, record) {
 		return false
 	}
 	if kind := q.path.Kind(); q.deletedAt > 0 || current == nil {
@@ -225,7 +227,7 @@ func (q *intentQuery) isLeftoverRoute(o *resource.Resource, then *snapshot.Snaps
 	}
 	isRevoked := false
 	for client := range st.List(intent.KindClient, service.Path) {
-		if st.IsAppOnCluster(intent.ClientGroup(client), client.ClientSpec().App, record) {
+		if topology.IsAppOnCluster(st, intent.ClientGroup(client), client.ClientSpec().App, record) {
 			if q.state.Get(client.Path) != nil {
 				return false
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
@@ -362,7 +363,7 @@ var (
 )
 
 func (c *examinedCall) hasSidecars() bool {
-	return c.State.DataPlane(c.Group, c.App, c.State.Get(c.From)) == v1.Sidecar
+	return topology.DataPlane(c.State, c.Group, c.App, c.State.Get(c.From)) == v1.Sidecar
 }
 
 // passes reports whether the call goes through gateway g.
@@ -375,7 +376,7 @@ func (c *examinedCall) passes(g *v1.Gateway) bool {
 // needsService reports whether the call fails without the Kubernetes Service. Calls to headless
 // services, ambient pods and versions may bypass it. See docs/design/routing.md.
 func (c *examinedCall) needsService() bool {
-	services := c.State.IntentsOfService(c.Service)
+	services := topology.IntentsOfService(c.State, c.Service)
 	isLocalHeadless := !c.isRemote && intent.MergeServiceSpecs(services).Headless
 	isAmbient := plan.ServedPlane(c.State, c.Service, c.State.Get(c.To)).HasZtunnel()
 	return !isLocalHeadless && !isAmbient && len(plan.RoutingRules(c.State, services)) == 0

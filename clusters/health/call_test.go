@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
@@ -34,7 +35,7 @@ func explainRequest(t *testing.T, st *state.State, app, method string, canSeeFac
 
 func explainWith(t *testing.T, examiner *health.CallExaminer, app, method string) *response.Explanation {
 	t.Helper()
-	return explainQuestion(t, examiner, traffic.Question{Client: "p/g0/" + app, Service: fleettest.ServicePath(0, 0), Cluster: examiner.State.ClustersOfApp(fleettest.GroupPath(0), app)[0], Method: method, Path: "/"})
+	return explainQuestion(t, examiner, traffic.Question{Client: "p/g0/" + app, Service: fleettest.ServicePath(0, 0), Cluster: topology.ClustersOfApp(examiner.State, fleettest.GroupPath(0), app)[0], Method: method, Path: "/"})
 }
 
 func explainQuestion(t testing.TB, examiner *health.CallExaminer, q traffic.Question) *response.Explanation {

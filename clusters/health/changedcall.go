@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
@@ -104,7 +105,7 @@ func (x *changedCalls) removes(c *changedCall) bool {
 	if before == nil || before.Kind() == intent.KindExternalService {
 		return after == nil
 	}
-	after = cmp.Or(after, x.New.Successor(x.Old, before))
+	after = cmp.Or(after, topology.Successor(x.New, x.Old, before))
 	if after == nil {
 		return true
 	}
@@ -119,7 +120,7 @@ func (x *changedCalls) removes(c *changedCall) bool {
 // findAdmittedClient returns a client through which an app may make any call to service, or nil.
 func findAdmittedClient(st *state.State, service *intent.Object, app appName) *intent.Object {
 	for client := range st.List(intent.KindClient, service.Path) {
-		if appOfClient(client) == app && len(st.RulesOfClient(client.Path, v1.Allow)) > 0 {
+		if appOfClient(client) == app && len(topology.RulesOfClient(st, client.Path, v1.Allow)) > 0 {
 			return client
 		}
 	}
@@ -128,7 +129,7 @@ func findAdmittedClient(st *state.State, service *intent.Object, app appName) *i
 
 // admitsUndeclared reports whether a placed app may call service without being its client.
 func admitsUndeclared(st *state.State, service *intent.Object, app appName) bool {
-	isPeer := app == appOfService(service) && st.PeerAccessOf(service).IsAllowed
+	isPeer := app == appOfService(service) && topology.PeerAccessOf(st, service).IsAllowed
 	return isPeer || (app.name != "" && !intent.RestrictsCallers(service))
 }
 
@@ -142,7 +143,7 @@ func matchExternalCall(st *state.State, service *intent.Object, c failedCall) *c
 		return nil
 	}
 	c.service = service.Path
-	return &changedCall{failedCall: c, callers: st.ClustersOfApp(c.client.group, c.client.name)}
+	return &changedCall{failedCall: c, callers: topology.ClustersOfApp(st, c.client.group, c.client.name)}
 }
 
 // matchIngressCall accepts only the failures that outsiders can't cause with a malformed request.
@@ -157,7 +158,7 @@ func (x *changedCalls) matchIngressCall(st *state.State, service *intent.Object,
 	}
 	c.service = service.Path
 	hasIngress := func(cluster intent.Path) bool { return st.Get(cluster).ClusterSpec().Gateway(v1.Ingress) != nil }
-	return &changedCall{failedCall: c, callers: filter(st.ServerClusters(service), hasIngress)}
+	return &changedCall{failedCall: c, callers: filter(topology.ServerClusters(st, service), hasIngress)}
 }
 
 // isFormerHost reports whether the rollout exposes a service under another name instead of host.
@@ -166,7 +167,7 @@ func (x *changedCalls) isFormerHost(service intent.Path, host string) bool {
 	if before == nil || !exposesHost(x.Old, before, host) {
 		return false
 	}
-	after := x.New.Successor(x.Old, before)
+	after := topology.Successor(x.New, x.Old, before)
 	return after != nil && after.ServiceSpec().IsExposed() && !exposesHost(x.New, after, host)
 }
 
@@ -185,8 +186,8 @@ func matchSentCall(st *state.State, service *intent.Object, cluster intent.Path,
 	c.service = service.Path
 	c.port = c.Port
 	return &changedCall{
-		failedCall: c, otherEnd: withInstance(st.Visibility(service).ServersFor(cluster), instance),
-		callers: st.ClustersOfApp(c.client.group, c.client.name),
+		failedCall: c, otherEnd: withInstance(topology.VisibilityOf(st, service).ServersFor(cluster), instance),
+		callers: topology.ClustersOfApp(st, c.client.group, c.client.name),
 	}
 }
 
@@ -207,19 +208,19 @@ func matchReceivedCall(st *state.State, service *intent.Object, cluster intent.P
 		c.client = appOfClient(client)
 		out := &changedCall{
 			failedCall: c,
-			callers:    st.ClientClusters(client),
-			servers:    st.ServerClusters(service),
+			callers:    topology.ClientClusters(st, client),
+			servers:    topology.ServerClusters(st, service),
 			otherEnd:   []intent.Path{from},
 		}
 		if c.HasOtherTrustDomains || c.TrustDomain == intent.IstioTrustDomain {
-			out.otherEnd = st.Visibility(service).CallersOf(client, cluster)
+			out.otherEnd = topology.VisibilityOf(st, service).CallersOf(client, cluster)
 		} else {
 			out.origin = from
 		}
 		return out
 	}
 	if admitsUndeclared(st, service, c.client) {
-		return &changedCall{failedCall: c, servers: st.ServerClusters(service)}
+		return &changedCall{failedCall: c, servers: topology.ServerClusters(st, service)}
 	}
 	return nil
 }
@@ -241,13 +242,14 @@ func (c *failedCall) requests() intent.CallSet {
 // request's token, its headers and the end of its path.
 func (c *failedCall) mayBeAllowedBy(st *state.State, client intent.Path) bool {
 	requests := c.requests()
-	if intent.Covers(st.CallsOf(c.service, st.RulesOfClient(client, v1.Deny)...), requests) {
+	if intent.Covers(topology.CallsOf(st, c.service, topology.RulesOfClient(st, client, v1.Deny)...), requests) {
 		return false
 	}
 
 	prefix, _, isPartial := strings.Cut(c.Path, "*")
 	mayMatch := func(pattern string) bool { return mayStartWith(pattern, prefix) }
-	return slices.ContainsFunc(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), func(rule intent.CallSet) bool {
+	allowed := topology.CallsOf(st, c.service, topology.RulesOfClient(st, client, v1.Allow)...)
+	return slices.ContainsFunc(allowed, func(rule intent.CallSet) bool {
 		rule.Users = nil
 		rule.When = nil
 		if c.Method == "" {

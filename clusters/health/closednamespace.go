@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
@@ -60,7 +61,7 @@ func (e *checks) checkNamespace(st *state.State, namespace string, groups []inte
 				"Namespace %s is closed, so gateway %s refuses all calls from outside.", namespace, gateway).detail = gateway
 		}
 	}
-	for service := range st.ServicesInNamespace(namespace) {
+	for service := range topology.ServicesInNamespace(st, namespace) {
 		if plan.IsShutOff(st, service, record) {
 			pods := intent.Workload{Namespace: namespace, Selector: st.PodLabels(service), Service: service.ServiceSpec().ServiceName}
 			w := &workload{Workload: pods, group: service.Path.Group(), intents: [][]intent.Path{{service.Path}}}
@@ -93,5 +94,5 @@ func UndeclaredWarnings(st *state.State, group *intent.Object) []warning.Warning
 	}
 	return []warning.Warning{warning.About(warning.ServicesUndeclared, group.Path, fmt.Sprintf(
 		"no intent describes these Services in namespace %s on %s, so anyone there may be able to call them: %s; see `meshwright help tasks/init`",
-		namespace, st.DescribeClusters(clusters), traffic.ListNames(traffic.UndeclaredServices(st, namespace, clusters...))))}
+		namespace, topology.DescribeClusters(st, clusters), traffic.ListNames(traffic.UndeclaredServices(st, namespace, clusters...))))}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // maxDenialWarnings limits the warnings about one service, because its callers choose the paths.
@@ -21,7 +22,7 @@ func (v *Evaluator) DenialWarnings(service *intent.Object) (out []warning.Warnin
 	clusters := map[string][]intent.Path{} // by message
 	reportedAt := map[string]time.Time{}
 	isDenial := func(c intent.FailedCallFacts) bool { return c.IsPersistent && c.Reason == intent.FailureDenied }
-	for _, cluster := range v.state.ServerClusters(service) {
+	for _, cluster := range topology.ServerClusters(v.state, service) {
 		facts := v.state.Facts(cluster).Facts
 		if facts == nil || !slices.ContainsFunc(facts.FailedCalls, isDenial) || !v.learnsOfFailedCalls(cluster) {
 			continue
@@ -45,7 +46,7 @@ func (v *Evaluator) DenialWarnings(service *intent.Object) (out []warning.Warnin
 		return cmp.Or(len(clusters[b])-len(clusters[a]), cmp.Compare(a, b))
 	})
 	for _, m := range messages[:min(len(messages), maxDenialWarnings)] {
-		where := v.state.DescribeClusters(clusters[m])
+		where := topology.DescribeClusters(v.state, clusters[m])
 		text := fmt.Sprintf("%s on %s. %s", strings.TrimSuffix(m, "."), where, describeReport(reportedAt[m]))
 		out = append(out, warning.About(warning.ClientDenied, service.Path, text))
 	}

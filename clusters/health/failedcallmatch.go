@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
@@ -217,7 +218,7 @@ func (e *checks) findClient(st *state.State, c *failedCall, service *intent.Obje
 			return
 		}
 	}
-	if c.client == c.reporterApp && st.PeerAccessOf(service).IsAllowed {
+	if c.client == c.reporterApp && topology.PeerAccessOf(st, service).IsAllowed {
 		c.allowedBy = service.Path
 	}
 }
@@ -238,7 +239,7 @@ func (c *failedCall) clusterOfCaller(st *state.State, server intent.Path, servic
 		return ""
 	}
 
-	callers := st.Visibility(service).CallersOf(client, server)
+	callers := topology.VisibilityOf(st, service).CallersOf(client, server)
 	candidates := slices.Concat([]intent.Path{server}, callers[:min(len(callers), maxPeers)]) // they may share Istio's default trust domain
 	for cluster := range st.Lookup(state.ByTrustDomain, c.TrustDomain) {
 		candidates = append(candidates, cluster)
@@ -265,8 +266,9 @@ type requestKey struct {
 // they must allow every request that it may stand for.
 func (e *checks) allows(st *state.State, c *failedCall, client, from intent.Path) bool {
 	q := traffic.Question{Client: c.client.String(), Service: c.service, Port: c.port}
-	hasDenyRules := len(st.RulesOfClient(client, v1.Deny)) > 0
-	isUniform := !hasDenyRules && intent.Covers(st.CallsOf(c.service, st.RulesOfClient(client, v1.Allow)...), c.requests())
+	hasDenyRules := len(topology.RulesOfClient(st, client, v1.Deny)) > 0
+	isUniform := !hasDenyRules &&
+		intent.Covers(topology.CallsOf(st, c.service, topology.RulesOfClient(st, client, v1.Allow)...), c.requests())
 	if isUniform || !strings.Contains(c.Path, "*") {
 		q.Method = c.Method
 		q.Path = strings.ReplaceAll(c.Path, "*", "0")

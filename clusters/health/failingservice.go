@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A severity says how a failed call counts toward an alert. See docs/design/evidence.md#alerts.
@@ -351,16 +352,16 @@ func (t *ServiceTally) failingServices() []response.FailingService {
 func (k serviceOfProject) placements(st *state.State) (callers, servers []intent.Path) {
 	service := st.Get(k.service)
 	if service.Kind() == intent.KindExternalService {
-		return st.ClustersOfApp(k.service.Group(), service.ExternalServiceSpec().App), nil
+		return topology.ClustersOfApp(st, k.service.Group(), service.ExternalServiceSpec().App), nil
 	}
 	var lists [][]intent.Path
 	for client := range st.List(intent.KindClient, k.service) {
 		if intent.ClientGroup(client).Project() == k.project {
-			lists = append(lists, st.ClientClusters(client))
+			lists = append(lists, topology.ClientClusters(st, client))
 		}
 	}
 	if k.service.Project() == k.project {
-		servers = st.ServerClusters(service)
+		servers = topology.ServerClusters(st, service)
 	}
 	return state.UniteClusters(lists...), servers
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -64,13 +65,13 @@ func (r routingChecks) findAtIngressGateways(c *callee) (out []routingProblem) {
 	allRoutes := r.table.find("VirtualService", func(o *intent.RoutingFacts) bool {
 		return slices.Contains(o.Destinations, c.kubernetesName)
 	})
-	hasExposure := slices.ContainsFunc(r.intents.IntentsOfService(c.Object), func(service *intent.Object) bool {
+	hasExposure := slices.ContainsFunc(topology.IntentsOfService(r.intents, c.Object), func(service *intent.Object) bool {
 		return service.ServiceSpec().IsExposed()
 	})
 	for _, g := range r.ingresses {
 		routes := filter(allRoutes, g.hasRoute)
 		isExposed := g.isRecorded && hasExposure
-		isClient := g.isRecorded && r.intents.GatewayClient(c.Path) != nil
+		isClient := g.isRecorded && topology.GatewayClient(r.intents, c.Path) != nil
 		areRoutesAdmitted := len(routes) > 0 && r.mayAdmitGateway(c, g)
 
 		if isExposed || isClient || areRoutesAdmitted {
@@ -109,8 +110,8 @@ func (r routingChecks) mayAdmitGateway(c *callee, g ingressGateway) bool {
 	isIngress := slices.ContainsFunc(r.record.GatewaysOf(v1.Ingress), func(recorded *v1.Gateway) bool {
 		return g.isRecorded || g.matches(recorded.Namespace, recorded.ServiceAccount)
 	})
-	for _, service := range r.intents.IntentsOfService(c.Object) {
-		admitsIngresses := service.ServiceSpec().IsExposed() || r.intents.GatewayClient(service.Path) != nil
+	for _, service := range topology.IntentsOfService(r.intents, c.Object) {
+		admitsIngresses := service.ServiceSpec().IsExposed() || topology.GatewayClient(r.intents, service.Path) != nil
 		if !intent.RestrictsCallers(service) || (isIngress && admitsIngresses) {
 			return true
 		}

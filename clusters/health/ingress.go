@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // checkExposedServices checks that the ingress gateways have the ports, the certificates and the callers' addresses that
@@ -56,10 +57,10 @@ func (e *checks) checkCallerAddresses(st *state.State, w *workload, service *int
 // dependsOnCallerAddress reports whether a service treats some outside callers differently from others, according to their addresses.
 func dependsOnCallerAddress(st *state.State, service *intent.Object) bool {
 	isExposed := func(o *intent.Object) bool { return o.ServiceSpec().IsExposed() }
-	if !st.RestrictsAddresses(service) || !slices.ContainsFunc(st.IntentsOfService(service), isExposed) {
+	if !topology.RestrictsAddresses(st, service) || !slices.ContainsFunc(topology.IntentsOfService(st, service), isExposed) {
 		return false
 	}
-	for _, client := range st.ClientsWithCIDRs(service.Path) {
+	for _, client := range topology.ClientsWithCIDRs(st, service.Path) {
 		for _, cidr := range client.ClientSpec().CIDRs {
 			if !strings.HasSuffix(cidr, "/0") {
 				return true
@@ -119,8 +120,8 @@ func (e *checks) checkIngressCertificate(st *state.State, w *workload, service *
 
 // servesHost is like coversHost, but a wildcard yields to a service that has the called host itself on this cluster.
 func (e *checks) servesHost(st *state.State, exposed, called string) bool {
-	runsHere := func(o *intent.Object) bool { return slices.Contains(st.ServerClusters(o), e.cluster) }
-	isTaken := exposed != called && slices.ContainsFunc(slices.Collect(st.ServicesWithExternalHost(called)), runsHere)
+	runsHere := func(o *intent.Object) bool { return slices.Contains(topology.ServerClusters(st, o), e.cluster) }
+	isTaken := exposed != called && slices.ContainsFunc(slices.Collect(topology.ServicesWithExternalHost(st, called)), runsHere)
 	return coversHost(exposed, called) && !isTaken
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -107,7 +108,7 @@ type workload struct {
 // call represents all calls from one app to those services of another app that have the same scope.
 type call struct {
 	key        callKey
-	visibility state.Visibility
+	visibility topology.Visibility
 	client     *intent.Object // the first of clients
 	clients    []intent.Path
 }
@@ -201,7 +202,7 @@ func (c *needsCache) of(st *state.State, cluster intent.Path) *needs {
 // appendPlacedApps appends the apps that run on a cluster to out.
 func (c *needsCache) appendPlacedApps(out []placedApp, st *state.State, cluster *intent.Object) []placedApp {
 	isSeen := map[intent.Path]bool{}
-	for o := range st.SelectingCluster(cluster.Path) {
+	for o := range topology.SelectingCluster(st, cluster.Path) {
 		group, isGroup := o.Spec.(*intent.GroupSpec)
 		if !isGroup || isSeen[o.Path] {
 			continue
@@ -215,7 +216,7 @@ func (c *needsCache) appendPlacedApps(out []placedApp, st *state.State, cluster 
 		apps := c.apps[key]
 		for i, p := range group.Placements {
 			if st.Includes(p.ClusterSelector(), cluster) {
-				out = append(out, placedApp{apps[p.App], state.PlacementPlane(group, i, cluster)})
+				out = append(out, placedApp{apps[p.App], topology.PlacementPlane(group, i, cluster)})
 			}
 		}
 	}
@@ -226,7 +227,7 @@ func (c *needsCache) appendPlacedApps(out []placedApp, st *state.State, cluster 
 // apps and from its region, zone or labels, as far as the scopes of the apps' calls refer to them. A server of a
 // draining route has callers of its own, so it shares no class.
 func describeApps(st *state.State, cluster *intent.Object, apps []placedApp) string {
-	for range st.DrainingRoutesWithServer(cluster.Path) {
+	for range topology.DrainingRoutesWithServer(st, cluster.Path) {
 		return string(cluster.Path)
 	}
 	var text strings.Builder
@@ -402,7 +403,7 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 		openPorts:  spec.OpenPorts,
 		kept:       spec.KeptPolicies,
 		tls:        plan.TLSDemandOf(st, service),
-		isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
+		isHeadless: intent.MergeServiceSpecs(topology.IntentsOfService(st, service)).Headless,
 		isEnforced: isEnforced(spec),
 		isStrict:   spec.HasSidecar() && spec.EffectiveTLSMode() == v1.TLSIstioMutual && !spec.IsAudited(),
 		isAudited:  spec.IsAudited(),
@@ -419,7 +420,7 @@ func isEnforced(spec *v1.ServiceSpec) bool {
 // addCall adds the client's call to calls, unless the call can't use mutual TLS.
 func addCall(calls []*call, st *state.State, in, client *intent.Object) []*call {
 	spec := in.ServiceSpec()
-	visibility := st.Visibility(in)
+	visibility := topology.VisibilityOf(st, in)
 	if !spec.HasSidecar() {
 		return calls
 	}

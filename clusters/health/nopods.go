@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Intents often arrive before their app, and some apps scale to zero. A service without pods therefore has an unknown
@@ -42,7 +43,7 @@ func hasOwnRemoteClient(st *state.State, service *intent.Object, server intent.P
 	isRemote := func(caller intent.Path) bool { return caller != server }
 	for client := range st.List(intent.KindClient, service.Path) {
 		isOwn := intent.ClientGroup(client).Project() == service.Path.Project()
-		if isOwn && slices.ContainsFunc(st.Visibility(service).RemoteCallersOf(client, server), isRemote) {
+		if isOwn && slices.ContainsFunc(topology.VisibilityOf(st, service).RemoteCallersOf(client, server), isRemote) {
 			return true
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -45,7 +46,7 @@ func unplacedServices(st *state.State, cluster intent.Path, facts *intent.Cluste
 			service := st.Get(p)
 			namespace := st.Namespace(p)
 			spec := service.ServiceSpec()
-			if st.IsAppOnCluster(p.Group(), spec.App, record) || plan.IsRetainedOn(st, service, record) {
+			if topology.IsAppOnCluster(st, p.Group(), spec.App, record) || plan.IsRetainedOn(st, service, record) {
 				found = nil // the pods have this intent's policies
 				break
 			}
@@ -115,8 +116,8 @@ func (e *checks) placementFix(group intent.Path, app string) string {
 	const orDelete = " If the app shouldn't run here, delete its pods and its Service."
 	st := e.state.ForCluster(e.cluster)
 	cluster := e.cluster.ShortClusterName()
-	switch placement := st.Placement(group, app); {
-	case !st.HasPlacement(group, app):
+	switch placement := topology.Placement(st, group, app); {
+	case !topology.HasPlacement(st, group, app):
 		return fmt.Sprintf("Add `{apps: [%s], clusters: [%s]}` to the placements of %s.", app, cluster, document.Name(group)) + orDelete
 	case placement.Selector != nil:
 		return fmt.Sprintf("Give the cluster the labels %s, by which %s places app %s, or add %s to the clusters of that placement.",
@@ -141,7 +142,7 @@ func (e *checks) checkUndeployedApps(st *state.State) {
 
 // hasRunningClient reports whether a client that may call a service's instance on the cluster server has pods.
 func hasRunningClient(st *state.State, service *intent.Object, server intent.Path) bool {
-	visibility := st.Visibility(service)
+	visibility := topology.VisibilityOf(st, service)
 	for client := range st.List(intent.KindClient, service.Path) {
 		remote := visibility.RemoteCallersOf(client, server)
 		for _, cluster := range append([]intent.Path{server}, remote[:min(len(remote), maxSampledCallers)]...) {

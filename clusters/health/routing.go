@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -377,7 +378,7 @@ func (r routingChecks) findWildcardGateways(c *callee) (out []routingProblem) {
 }
 
 func (r routingChecks) hasRoutes(c *callee) bool {
-	return !c.isExternal() && len(plan.RoutingRules(r.intents, r.intents.IntentsOfService(c.Object))) > 0
+	return !c.isExternal() && len(plan.RoutingRules(r.intents, topology.IntentsOfService(r.intents, c.Object))) > 0
 }
 
 // newProblem returns a problem whose message begins with the name of o.

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -22,7 +23,7 @@ type routedVersion struct {
 }
 
 func routedVersions(st *state.State, service intent.Path) (out []routedVersion) {
-	for route := range st.RoutingRules(service) {
+	for route := range topology.RoutingRules(st, service) {
 		for _, share := range route.RouteSpec().Split {
 			if share.Version == nil {
 				continue
@@ -139,9 +140,10 @@ func (v *Evaluator) VersionWarnings(changed []intent.Path) (out []warning.Warnin
 	for _, p := range slices.Compact(services) {
 		service := v.state.Get(p)
 		for _, version := range routedVersions(v.state, p) {
-			if lacking := v.serversWithout(version, podsOfService(v.state, service), v.state.ServerClusters(service)); len(lacking) > 0 {
+			servers := topology.ServerClusters(v.state, service)
+			if lacking := v.serversWithout(version, podsOfService(v.state, service), servers); len(lacking) > 0 {
 				message := fmt.Sprintf("route %s sends calls to %s, which has no pods on %s",
-					version.route, version.labels, v.state.DescribeClusters(lacking))
+					version.route, version.labels, topology.DescribeClusters(v.state, lacking))
 				out = append(out, warning.About(warning.VersionWithoutPods, p, message))
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/internal/handler"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
@@ -54,15 +55,16 @@ func (r *request) warnOfOmittedLabels(d *diff.Diff) []warning.Warning {
 	}
 	slices.Sort(clusters)
 	return []warning.Warning{warning.New(warning.ClientsRemoved, clusters[0],
-		"on "+d.Old.DescribeClusters(clusters)+": the record omits a label that a placement selects, which ends the calls of "+
+		"on "+topology.DescribeClusters(d.Old, clusters)+": the record omits a label that a placement selects, which ends the calls of "+
 			handler.JoinNames(sets.List(lost), maxUnselectedCallers)+": to keep them, apply the record with all of its labels")}
 }
 
 // unselectedCallers returns the clients and external services whose apps leave a cluster through a change to its record.
 func unselectedCallers(d *diff.Diff, record state.Change) (callers []intent.Path) {
-	for group := range d.Old.SelectingCluster(record.Path) {
+	for group := range topology.SelectingCluster(d.Old, record.Path) {
 		hasLeft := func(app string) bool {
-			return d.Old.IsAppOnCluster(group.Path, app, record.Old) && !d.New.IsAppOnCluster(group.Path, app, record.New)
+			return topology.IsAppOnCluster(d.Old, group.Path, app, record.Old) &&
+				!topology.IsAppOnCluster(d.New, group.Path, app, record.New)
 		}
 		clients := slices.Collect(d.New.List(intent.KindClient, group.Path))
 		for p := range d.New.CrossGroupClients(group.Path) {

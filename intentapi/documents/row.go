@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
@@ -73,7 +74,7 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 		b.add("Host", spec.Host)
 		b.add("Port", describePort(spec.Port, spec.Protocol))
 		b.add("App", spec.App)
-		b.add("Clusters", b.describeClusters(b.State.ExternalServiceClusters(o))...)
+		b.add("Clusters", b.describeClusters(topology.ExternalServiceClusters(b.State, o))...)
 	case *intent.IstioResourceSpec:
 		b.add("Kind", spec.Resource.Kind)
 		b.add("Resource", strings.TrimPrefix(b.State.ResourceNamespace(o)+"/"+spec.Resource.Metadata.Name, "/"))
@@ -163,7 +164,7 @@ func (b *rowBuilder) addService(o *intent.Object, spec *v1.ServiceSpec) {
 	}
 	b.add("Host", append([]string{b.State.Host(o)}, b.State.ExternalHosts(o)...)...)
 	b.add("Port", ports...)
-	b.add("Clusters", b.describeClusters(b.State.ServerClusters(o))...)
+	b.add("Clusters", b.describeClusters(topology.ServerClusters(b.State, o))...)
 	b.add("Clients", clients...)
 	b.addWide("Routes", b.names(intent.KindRoute, o.Path)...)
 	b.addWide("App", spec.App)
@@ -179,7 +180,7 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	}
 	if !intent.RestrictsCallers(b.State.Get(o.Path.Service())) {
 		calls[v1.Allow] = []string{"all calls (the service allows any caller)"}
-	} else if !b.State.RestrictsClient(o) {
+	} else if !topology.RestrictsClient(b.State, o) {
 		calls[v1.Allow] = []string{"all calls"}
 	} else if len(calls[v1.Allow]) == 0 {
 		calls[v1.Allow] = []string{"no calls"}
@@ -188,9 +189,9 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	app := spec.App
 	if spec.IngressGateway {
 		app = "(ingress gateway)"
-		clusters = b.describeClusters(b.State.ServerClusters(b.State.Get(o.Path.Service())))
+		clusters = b.describeClusters(topology.ServerClusters(b.State, b.State.Get(o.Path.Service())))
 	} else if b.CanRead(intent.ClientGroup(o)) { // don't reveal another tenant's placements
-		clusters = b.describeClusters(b.State.ClientClusters(o))
+		clusters = b.describeClusters(topology.ClientClusters(b.State, o))
 	}
 	if group := intent.ClientGroup(o); !spec.IngressGateway && group.Project() != o.Path.Project() {
 		app = document.FullName(group) + "/" + app
@@ -348,7 +349,7 @@ func (b *rowBuilder) describeClusters(clusters []intent.Path) (items []string) {
 		return []string{"no cluster"}
 	}
 	if len(clusters) > response.MaxNamedClusters {
-		return []string{b.State.DescribeClusters(clusters)}
+		return []string{topology.DescribeClusters(b.State, clusters)}
 	}
 	for _, p := range clusters {
 		items = append(items, document.Spellings(p)[0])

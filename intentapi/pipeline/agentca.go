@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
@@ -39,7 +40,7 @@ func (w *write) strandedAgents(confirmed []intent.Path) (report traffic.LossRepo
 		}
 	}
 	if len(report.Objects) > 0 {
-		report.Effects = []string{"on " + st.DescribeClusters(report.Objects) + ": the agent has not switched to the new agent CA, and would need a new join token"}
+		report.Effects = []string{"on " + topology.DescribeClusters(st, report.Objects) + ": the agent has not switched to the new agent CA, and would need a new join token"}
 	}
 	return report
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
@@ -67,5 +68,5 @@ func describeShutOff(d *diff.Diff, canRead func(intent.Path) bool) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "on " + d.New.DescribeClusters(clusters) + ", " + conflict + " (" + traffic.ListNames(names) + ")"
+	return "on " + topology.DescribeClusters(d.New, clusters) + ", " + conflict + " (" + traffic.ListNames(names) + ")"
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
@@ -52,12 +53,12 @@ func warnOfRestoredClusters(_ context.Context, w *write) (out []warning.Warning,
 	}
 	if len(changed) > 0 {
 		out = append(out, warning.New(warning.TrustDomainChanged, "",
-			"the restore changes the trust domain of "+w.diff.New.DescribeClusters(changed)+
+			"the restore changes the trust domain of "+topology.DescribeClusters(w.diff.New, changed)+
 				", so other clusters refuse pods that were started with the newer trust domain: if there are any, set trustDomain in the cluster record again"))
 	}
 	if len(kept) > 0 {
 		out = append(out, warning.New(warning.RestoreKeepsClusters, "",
-			"the restore keeps the clusters that were registered after the backup: "+w.diff.New.DescribeClusters(kept)))
+			"the restore keeps the clusters that were registered after the backup: "+topology.DescribeClusters(w.diff.New, kept)))
 	}
 	return out, nil
 }

@@ -8,6 +8,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -96,7 +97,7 @@ func (w *write) mayLeaveStaleCopies(unit intent.Path) bool {
 	enforcing := oldClusters
 	oldClasses := d.ChangeClassifier(d.Old, before)
 	if unit.Kind() == intent.KindService {
-		enforcing = state.CommonClusters(oldClusters, d.Old.ServerClusters(before))
+		enforcing = state.CommonClusters(oldClusters, topology.ServerClusters(d.Old, before))
 		if !before.ServiceSpec().IsExposed() { // otherwise the gateways have policies too
 			oldClasses = d.Classifier(d.Old, before, plan.AccessPart)
 		}

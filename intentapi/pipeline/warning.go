@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/review/grant"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
@@ -78,7 +79,7 @@ func (w *write) describeClusters(clusters []intent.Path) string {
 	if w.command.Confined { // a tenant may not be allowed to see their names
 		return "some clusters"
 	}
-	return w.state.DescribeClusters(clusters)
+	return topology.DescribeClusters(w.state, clusters)
 }
 
 // mayAffectPausedCluster reports whether the write may affect a cluster with paused updates. It is much cheaper
@@ -252,8 +253,8 @@ func clientsLosingPods(old, next *state.State, group intent.Path) (clients []int
 	}
 	for client := range next.List(intent.KindClient, group) {
 		app := client.ClientSpec().App
-		placed := old.ClustersOfApp(group, app)
-		keepsClusters := len(state.CommonClusters(placed, next.ClustersOfApp(group, app))) == len(placed)
+		placed := topology.ClustersOfApp(old, group, app)
+		keepsClusters := len(state.CommonClusters(placed, topology.ClustersOfApp(next, group, app))) == len(placed)
 		keepsAccount := before.GroupSpec().ServiceAccounts[app] == after.GroupSpec().ServiceAccounts[app]
 		if intent.ClientGroup(client) == group && (!keepsClusters || !keepsAccount) {
 			clients = append(clients, client.Path)

@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Access is determined only by the stored objects. Three restrictions are implied by other objects: ALLOW client
@@ -50,10 +51,10 @@ func opensToPeers(old, next *state.State, p intent.Path) bool {
 	if client == nil || after == nil {
 		return false
 	}
-	own := old.ServerAccount(before)
+	own := topology.ServerAccount(old, before)
 	hasOwnAccount := func(a state.AppAccount) bool { return a.Namespace == own.Namespace && a.Name == own.Name }
-	hasOwnIdentity := state.IsOwnApp(before, client) || slices.ContainsFunc(old.ClientAccounts(client), hasOwnAccount)
-	return hasOwnIdentity && !old.PeerAccessOf(before).IsAllowed && next.PeerAccessOf(after).IsAllowed
+	hasOwnIdentity := topology.IsOwnApp(before, client) || slices.ContainsFunc(old.ClientAccounts(client), hasOwnAccount)
+	return hasOwnIdentity && !topology.PeerAccessOf(old, before).IsAllowed && topology.PeerAccessOf(next, after).IsAllowed
 }
 
 // withAddressLimit returns the spec of a service with outsideCallers. It must not expose the service.
@@ -71,7 +72,7 @@ func (tx *txn) clientWithoutLimit(c state.Change) *intent.Object {
 		return nil
 	}
 	client := tx.next.Stored(c.Path.Parent())
-	if client == nil || client.ClientSpec().Access != "" || tx.next.HasAllowClientRule(client.Path) {
+	if client == nil || client.ClientSpec().Access != "" || topology.HasAllowClientRule(tx.next, client.Path) {
 		return nil
 	}
 	return client
@@ -88,7 +89,7 @@ func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 	}
 	before, after := tx.base.Get(c.Path.Service()), tx.next.Get(c.Path.Service())
 	isExposed := func(o *intent.Object) bool { return o.ServiceSpec().IsExposed() }
-	if !tx.base.ListsAddresses(before) || !slices.ContainsFunc(tx.base.IntentsOfService(before), isExposed) {
+	if !topology.ListsAddresses(tx.base, before) || !slices.ContainsFunc(topology.IntentsOfService(tx.base, before), isExposed) {
 		return nil
 	}
 	var heirs []*intent.Object
@@ -96,13 +97,13 @@ func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 		heirs = append(heirs, after)
 	}
 	if after == nil || !intent.IsSameService(before, after) { // other intents that expose the same ports inherit the restriction
-		for _, other := range tx.next.IntentsOfService(before) {
+		for _, other := range topology.IntentsOfService(tx.next, before) {
 			if other != before && isExposed(other) && intent.HaveCommonPort(before, other) {
 				heirs = append(heirs, other)
 			}
 		}
 	}
-	return slices.DeleteFunc(heirs, tx.next.ListsAddresses)
+	return slices.DeleteFunc(heirs, func(service *intent.Object) bool { return topology.ListsAddresses(tx.next, service) })
 }
 
 // limitedBy returns the objects into which ops would write an explicit restriction. An operation that rewrites

@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // TestApply runs the scenarios in testdata/apply. Each line is a command:
@@ -144,7 +145,7 @@ func (s *scenario) line(line string) string {
 // lostConflicts lists the parts of intents that are omitted because they lost a conflict.
 func (s *scenario) lostConflicts() (out string) {
 	for o := range s.state.Exported() {
-		for _, c := range s.state.Conflicts(o) {
+		for _, c := range topology.Conflicts(s.state, o) {
 			if c.IsLost {
 				out += shorten(fmt.Sprintf("\t%s loses %s on %v to %q: %s\n", o.Path, c.Part, c.Clusters, c.Other, c.Field()))
 			}
@@ -337,9 +338,9 @@ func (s *scenario) ask(word, rest string) string {
 			fmt.Fprintf(&b, "\t%s %s r%s at %s\n", typ, c.Version, c.Revision, c.At.Format(time.TimeOnly))
 		}
 	case "OWNERS":
-		for result := range s.state.GeneratorResults(lengthen(rest)) {
+		for result := range topology.GeneratorResults(s.state, lengthen(rest)) {
 			for _, o := range result.GeneratorResultSpec().Objects {
-				fmt.Fprintf(&b, "\t%s: %s of %s\n", result.Path.Parent().Name(), o.Resource.Kind, cmp.Or(s.state.OwnerOf(result, &o.Resource), "its own"))
+				fmt.Fprintf(&b, "\t%s: %s of %s\n", result.Path.Parent().Name(), o.Resource.Kind, cmp.Or(topology.OwnerOf(s.state, result, &o.Resource), "its own"))
 			}
 		}
 	case "LEASES":
@@ -360,11 +361,11 @@ func (s *scenario) ask(word, rest string) string {
 	case "CALLERS":
 		service := s.state.Get(lengthen(rest))
 		fmt.Fprintf(&b, "\tonly declared clients: %t\n", intent.RestrictsCallers(service))
-		if s.state.RestrictsAddresses(service) {
+		if topology.RestrictsAddresses(s.state, service) {
 			b.WriteString("\tonly their addresses from outside the mesh\n")
 		}
 		for client := range s.state.List(intent.KindClient, service.Path) {
-			fmt.Fprintf(&b, "\t%s: limited to its ALLOW rules: %t\n", client.Path.Name(), s.state.RestrictsClient(client))
+			fmt.Fprintf(&b, "\t%s: limited to its ALLOW rules: %t\n", client.Path.Name(), topology.RestrictsClient(s.state, client))
 		}
 	case "CLUSTER-OF":
 		fmt.Fprintf(&b, "\t%s\n", s.state.ClusterByConfigSourceHost(rest))

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A clientVersion is a client with its rules in one State. The client may be inherited from its group, or may not exist.
@@ -33,7 +34,7 @@ func (c clientVersion) exists() bool { return c.object() != nil }
 
 // rules returns the rules that are in effect. A client that may make all calls has one ALLOW rule without limits.
 func (c clientVersion) rules(action v1.Action) []*v1.ClientRuleSpec {
-	return c.state.RulesOfClient(c.path, action)
+	return topology.RulesOfClient(c.state, c.path, action)
 }
 
 // outsideRules returns the ALLOW rules that are in effect for the client's calls through an ingress gateway. Unlike its
@@ -41,7 +42,8 @@ func (c clientVersion) rules(action v1.Action) []*v1.ClientRuleSpec {
 func (c clientVersion) outsideRules() []*v1.ClientRuleSpec {
 	client := c.object()
 	isOutsideCaller := client != nil && len(client.ClientSpec().CIDRs) > 0 && !client.ClientSpec().Plaintext
-	if !isOutsideCaller || c.state.RestrictsClient(client) || !c.state.NeedsOutsideToken(c.state.Get(c.path.Service())) {
+	if !isOutsideCaller || topology.RestrictsClient(c.state, client) ||
+		!topology.NeedsOutsideToken(c.state, c.state.Get(c.path.Service())) {
 		return c.rules(v1.Allow)
 	}
 
@@ -57,7 +59,7 @@ func (c clientVersion) outsideRules() []*v1.ClientRuleSpec {
 
 // calls returns the calls to the client's service that rules match.
 func (c clientVersion) calls(rules ...*v1.ClientRuleSpec) []intent.CallSet {
-	return c.state.CallsOf(c.path.Service(), rules...)
+	return topology.CallsOf(c.state, c.path.Service(), rules...)
 }
 
 // covers reports whether c's rules with the given action match each call that the same rules of other match.
@@ -109,15 +111,15 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 	admitsUndeclared := func(in *intent.Object) bool {
 		return intent.KeepsAllowPolicy(in) || (in != service && !intent.RestrictsCallers(in))
 	}
-	if slices.ContainsFunc(c.state.PodServices(service), admitsUndeclared) || len(c.state.SharedCIDRs(client)) > 0 {
+	if slices.ContainsFunc(topology.PodServices(c.state, service), admitsUndeclared) || len(topology.SharedCIDRs(c.state, client)) > 0 {
 		return true
 	}
-	if len(client.ClientSpec().CIDRs) > 0 && !other.state.HasPlacement(intent.ClientGroup(client), client.ClientSpec().App) {
+	if len(client.ClientSpec().CIDRs) > 0 && !topology.HasPlacement(other.state, intent.ClientGroup(client), client.ClientSpec().App) {
 		return false // it has no callers in the mesh
 	}
 
 	wanted := other.state.ClientAccounts(client)
-	for sibling := range c.state.OtherClientsOfPods(c.path) {
+	for sibling := range topology.OtherClientsOfPods(c.state, c.path) {
 		accounts := c.state.ClientAccounts(sibling)
 		if len(wanted) == 0 || len(accounts) == 0 || wanted[0].Name == accounts[0].Name {
 			return true

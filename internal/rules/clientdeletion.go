@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Deleting a client by name never widens access, and is never refused. If the client's absence would allow more, or if a route
@@ -29,7 +30,7 @@ func harmlessCIDRs(st *state.State, client *intent.Object) []string {
 	if service.HasSidecar() && spec.Plaintext {
 		return spec.CIDRs
 	}
-	return st.SharedCIDRs(client)
+	return topology.SharedCIDRs(st, client)
 }
 
 // isNeededIn reports whether a route in st names c, or whether c has DENY rules for callers that something else in st may admit.

@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // checkConflicts returns an error that contains the violations in v and any new conflicts that the transaction
@@ -13,10 +14,10 @@ import (
 // that are part of a migration are also allowed.
 func (tx *txn) checkConflicts(o *intent.Object, v *field.Violations) error {
 	violations := v.All()
-	if conflicts := tx.next.FindConflicts(o); len(conflicts) > 0 {
-		existing := tx.base.FindConflicts(tx.base.Get(o.Path))
+	if conflicts := topology.FindConflicts(tx.next, o); len(conflicts) > 0 {
+		existing := topology.FindConflicts(tx.base, tx.base.Get(o.Path))
 		for _, c := range conflicts {
-			if !c.IsMigration && !slices.ContainsFunc(existing, func(other state.Conflict) bool { return isWithin(c, other) }) {
+			if !c.IsMigration && !slices.ContainsFunc(existing, func(other topology.Conflict) bool { return isWithin(c, other) }) {
 				violations = append(violations, c.Violations...)
 			}
 		}
@@ -28,7 +29,7 @@ func (tx *txn) checkConflicts(o *intent.Object, v *field.Violations) error {
 }
 
 // isWithin reports whether other is the same conflict as c and covers all of c's clusters.
-func isWithin(c, other state.Conflict) bool {
+func isWithin(c, other topology.Conflict) bool {
 	isSame := c.Other == other.Other && c.Field() == other.Field()
 	return isSame && len(state.CommonClusters(c.Clusters, other.Clusters)) == len(c.Clusters)
 }

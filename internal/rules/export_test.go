@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // TestObjectsWithStateInAnotherStore copies the objects of a random store, with their object states, to an
@@ -23,7 +24,9 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 			next, _, _ := randomCommand(rt).apply(rt, from)
 			// Writing a cluster record can leave conflicts or references to missing clusters, which a new store
 			// would reject.
-			needsCleanup := func(o *intent.Object) bool { return len(next.Conflicts(o))+len(next.MissingClusters(o)) > 0 }
+			needsCleanup := func(o *intent.Object) bool {
+				return len(topology.Conflicts(next, o))+len(topology.MissingClusters(next, o)) > 0
+			}
 			if !slices.ContainsFunc(slices.Collect(next.Exported()), needsCleanup) {
 				from = next
 			}

@@ -5,6 +5,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // checkExternalServiceOrResource checks an external service or Istio resource against the other
@@ -27,7 +28,7 @@ func (tx *txn) checkExternalService(o *intent.Object) error {
 	var v field.Violations
 	at := v.In("spec").In("host")
 	host := spec.Host
-	for other := range tx.next.ServicesOwningHost(host) {
+	for other := range topology.ServicesOwningHost(tx.next, host) {
 		at.Add("host %q is the global name of %s: add the app as a client of that service instead", host, document.Mention(other))
 	}
 	if service := state.ServiceOfHost(host); service != "" {

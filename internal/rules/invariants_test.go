@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // dump returns the content of s as text: its records, followed by its objects, index and usage.
@@ -107,17 +108,17 @@ func checkInvariants(t testingT, s *state.State) {
 			if r := s.Get(o.Path.Document()).Revision(); r > s.Revision() || r == 0 {
 				t.Fatalf("%s has revision %d, the State is at %d", o.Path, r, s.Revision())
 			}
-			for _, c := range s.Conflicts(o) {
-				isReverse := func(theirs state.Conflict) bool { return theirs.Other == o.Path && theirs.IsLost != c.IsLost }
-				if c.Other != "" && !slices.ContainsFunc(s.Conflicts(s.Get(c.Other)), isReverse) {
+			for _, c := range topology.Conflicts(s, o) {
+				isReverse := func(theirs topology.Conflict) bool { return theirs.Other == o.Path && theirs.IsLost != c.IsLost }
+				if c.Other != "" && !slices.ContainsFunc(topology.Conflicts(s, s.Get(c.Other)), isReverse) {
 					t.Fatalf("%s conflicts with %s, which has no such conflict with the opposite outcome", o.Path, c.Other)
 				}
 			}
 			if k == intent.KindService {
-				if other, ok := hosts[s.Host(o)]; ok && !intent.IsSameService(s.Get(other), o) && !s.AreVersions(s.Get(other), o) {
+				if other, ok := hosts[s.Host(o)]; ok && !intent.IsSameService(s.Get(other), o) && !topology.AreVersions(s, s.Get(other), o) {
 					t.Fatalf("host %s belongs to %s and %s", s.Host(o), other, o.Path)
 				}
-				for _, other := range s.IntentsOfService(o) {
+				for _, other := range topology.IntentsOfService(s, o) {
 					if s.Host(other) != s.Host(o) {
 						t.Fatalf("%s and %s describe one service, with the hosts %s and %s", o.Path, other.Path, s.Host(o), s.Host(other))
 					}
@@ -182,7 +183,7 @@ func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *v1.RouteS
 	if in := s.Get(p.Service()).ServiceSpec(); !in.IsHTTP() && len(r.Match)+len(names) > 0 {
 		t.Fatalf("%s matches calls of a service that speaks %s", p, in.Ports[0].Protocol)
 	}
-	for other := range s.RulesOfService(s.Get(p.Service())) {
+	for other := range topology.RulesOfService(s, s.Get(p.Service())) {
 		theirs := other.RouteSpec()
 		if other.Path != p && theirs.Priority == r.Priority && len(theirs.Match)+len(r.Match) == 0 {
 			t.Fatalf("%s and %s match every call with one priority", p, other.Path)
@@ -197,8 +198,8 @@ func checkExternals(t testingT, s *state.State) {
 	claims := map[string]intent.Path{}
 	for in := range s.List(intent.KindService, "") {
 		exposures, _ := in.ServiceSpec().Exposures()
-		for _, c := range s.ServerClusters(in) {
-			if s.IsLeftOut(in, state.ExposurePart, c) {
+		for _, c := range topology.ServerClusters(s, in) {
+			if topology.IsLeftOut(s, in, topology.ExposurePart, c) {
 				continue
 			}
 			for _, e := range exposures {
@@ -210,7 +211,7 @@ func checkExternals(t testingT, s *state.State) {
 					if e.IngressPort == v1.IngressServicePort {
 						claim = fmt.Sprint(c, e.Port.Port)
 					}
-					if other, ok := claims[claim]; ok && (!intent.IsSameService(s.Get(other), in) || e.IngressPort == v1.IngressServicePort && !s.HasSameExposure(in, s.Get(other), &e)) {
+					if other, ok := claims[claim]; ok && (!intent.IsSameService(s.Get(other), in) || e.IngressPort == v1.IngressServicePort && !topology.HasSameExposure(s, in, s.Get(other), &e)) {
 						t.Fatalf("%s and %s both use %s", other, in.Path, claim)
 					}
 					claims[claim] = in.Path

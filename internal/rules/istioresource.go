@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // checkResource checks that an Istio resource is unique on each of its clusters, and that it neither claims a
@@ -16,7 +17,7 @@ func (tx *txn) checkResource(o *intent.Object) error {
 	var v field.Violations
 	tx.checkAddresses(state.EntryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
 	for i, h := range state.EntryHosts(&spec.Resource) {
-		for other := range tx.next.ServicesOwningHost(h) {
+		for other := range topology.ServicesOwningHost(tx.next, h) {
 			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, document.Mention(other))
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // transaction returns a Transact command with the given operations.
@@ -70,13 +71,13 @@ func TestSetQueries(t *testing.T) {
 		"children":                 {short(s.Children(lengthen("G/web")), object), "G/web/S/cart G/web/S/cart-2 G/web/S/cart/K/front G/web/X/one G/web/X/two"},
 		"cluster's children":       {short(s.Children(lengthen("C/acme/a")), object), ""},
 		"service's children":       {short(s.Children(lengthen("G/web/S/cart-2")), object), ""},
-		"placed by name and label": {paths(s.ServerClusters(cart)), "C/acme/a C/acme/c C/acme/d"},
-		"placed nowhere":           {paths(s.ServerClusters(get("G/web/S/cart-2"))), ""},
-		"client":                   {paths(s.ClientClusters(get("G/web/S/cart/K/front"))), "C/acme/b"},
-		"client of another group":  {paths(s.ClientClusters(get("G/web-1/S/pay/K/front"))), "C/acme/b"},
-		"no such group":            {paths(s.ClustersOfApp("G/none", "front")), ""},
+		"placed by name and label": {paths(topology.ServerClusters(s, cart)), "C/acme/a C/acme/c C/acme/d"},
+		"placed nowhere":           {paths(topology.ServerClusters(s, get("G/web/S/cart-2"))), ""},
+		"client":                   {paths(topology.ClientClusters(s, get("G/web/S/cart/K/front"))), "C/acme/b"},
+		"client of another group":  {paths(topology.ClientClusters(s, get("G/web-1/S/pay/K/front"))), "C/acme/b"},
+		"no such group":            {paths(topology.ClustersOfApp(s, "G/none", "front")), ""},
 		"guests":                   {short(s.CrossGroupClients(lengthen("G/web")), self), "G/web-1/S/pay/K/front"},
-		"selected by":              {short(s.SelectingDifferently(state.Change{New: &intent.Object{Metadata: intent.Metadata{Labels: labels("test")}}}), object), "G/web-1 G/web/X/one"},
+		"selected by":              {short(topology.SelectingDifferently(s, state.Change{New: &intent.Object{Metadata: intent.Metadata{Labels: labels("test")}}}), object), "G/web-1 G/web/X/one"},
 		"host":                     {s.Host(cart) + " " + s.Host(get("G/web-1/S/pay")), "cart.shop.mesh.internal pay.example"},
 		"resource namespace":       {s.ResourceNamespace(get("G/web/X/one")) + " " + s.ResourceNamespace(get("G/web/X/two")), "shop other"},
 		"ports":                    {cartSpec.AllPorts()[0].Name + " " + cartSpec.AllPorts()[1].Name + " " + cartSpec.AllPorts()[2].Name, "http-80 tcp-9 x"},

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Beyond these limits, routes are removed immediately instead of draining, and the write's warnings list the
@@ -43,7 +44,7 @@ func (tx *txn) retainRoutes(c Command, d *Decision) {
 			r.Rollout = rollout
 			r.Servers = slices.DeleteFunc(r.Servers, func(cluster intent.Path) bool { // these clusters never ran the app
 				return !progress.HasReached(cluster.ClusterName()) &&
-					!slices.Contains(tx.next.ClustersOfApp(r.Pods.Group, r.Pods.App), cluster)
+					!slices.Contains(topology.ClustersOfApp(tx.next, r.Pods.Group, r.Pods.App), cluster)
 			})
 		}
 	default:
@@ -64,20 +65,20 @@ func findRemovedRoutes(old, next *state.State, changes []state.Change) (out []*i
 	services, relabeled := servicesThatMayLoseRoutes(old, changes)
 	isDone := map[intent.AppPods]bool{}
 	for _, path := range slices.Sorted(maps.Keys(services)) {
-		pods := old.PodsOf(old.Get(path))
-		if isDone[pods] || len(next.ServicesOfPods(pods)) == 0 {
+		pods := topology.PodsOf(old, old.Get(path))
+		if isDone[pods] || len(topology.ServicesOfPods(next, pods)) == 0 {
 			continue
 		}
 		isDone[pods] = true
 		r := &intent.DrainingRouteSpec{Pods: pods}
 		addRemovedServers(r, old, next, relabeled)
-		for _, before := range old.ServicesOfPods(pods) {
-			after := next.Successor(old, before)
-			if after != nil && next.PodsOf(after) == pods && old.IntentsOfService(before)[0] == before {
+		for _, before := range topology.ServicesOfPods(old, pods) {
+			after := topology.Successor(next, old, before)
+			if after != nil && topology.PodsOf(next, after) == pods && topology.IntentsOfService(old, before)[0] == before {
 				addRemovedNames(r, old, next, before, after)
 			}
 		}
-		if len(r.Servers)+len(r.Services) > 0 && slices.ContainsFunc(next.DrainingRouteCallers(r), next.HasAcknowledgments) {
+		if len(r.Servers)+len(r.Services) > 0 && slices.ContainsFunc(topology.DrainingRouteCallers(next, r), next.HasAcknowledgments) {
 			out = append(out, r)
 		}
 	}
@@ -104,7 +105,7 @@ func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (servic
 			addGroup(c.Path)
 		case kind == intent.KindCluster && !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels):
 			relabeled = append(relabeled, c.Path)
-			for o := range old.SelectingDifferently(c) {
+			for o := range topology.SelectingDifferently(old, c) {
 				addGroup(o.Path)
 			}
 		}
@@ -116,8 +117,8 @@ func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (servic
 // addRemovedServers adds to r the clusters that the app is leaving, and the calling clusters that now run the
 // app themselves.
 func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, relabeled []intent.Path) {
-	previous := old.Placement(r.Pods.Group, r.Pods.App)
-	current := next.Placement(r.Pods.Group, r.Pods.App)
+	previous := topology.Placement(old, r.Pods.Group, r.Pods.App)
+	current := topology.Placement(next, r.Pods.Group, r.Pods.App)
 	candidates := relabeled
 	if !reflect.DeepEqual(previous, current) {
 		candidates = state.UniteClusters(old.SelectClusters(previous), next.SelectClusters(current))
@@ -135,17 +136,17 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 			added = append(added, cluster)
 		}
 	}
-	for _, service := range old.ServicesOfPods(r.Pods) {
-		if len(added) > 0 && old.Visibility(service).Scope() == v1.ScopeDefault {
+	for _, service := range topology.ServicesOfPods(old, r.Pods) {
+		if len(added) > 0 && topology.VisibilityOf(old, service).Scope() == v1.ScopeDefault {
 			for client := range old.List(intent.KindClient, service.Path) {
-				r.Callers = state.UniteClusters(r.Callers, state.CommonClusters(added, old.ClientClusters(client)))
+				r.Callers = state.UniteClusters(r.Callers, state.CommonClusters(added, topology.ClientClusters(old, client)))
 			}
 		}
 	}
 	if len(r.Callers) > 0 {
 		all := old.SelectClusters(previous)
 		for p := range old.Lookup(state.ByDrainingPods, r.Pods.Key()) { // the callers may not have received earlier moves either
-			all = state.UniteClusters(all, old.FormerServers(old.Get(p).DrainingRouteSpec()))
+			all = state.UniteClusters(all, topology.FormerServers(old, old.Get(p).DrainingRouteSpec()))
 		}
 		if len(all) > 0 && max(len(all), len(r.Callers)) <= maxRetainedClusters {
 			r.Servers = slices.Clone(all)
@@ -161,9 +162,9 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 // addRemovedNames adds to r the gateway host and the versions that a service loses when its intent changes from
 // before to after.
 func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, before, after *intent.Object) {
-	spec := intent.MergeServiceSpecs(next.IntentsOfService(after))
+	spec := intent.MergeServiceSpecs(topology.IntentsOfService(next, after))
 	service := intent.DrainingService{Name: spec.ServiceName}
-	if host := old.GatewayHost(before); next.CanDrainHost(after, host) {
+	if host := old.GatewayHost(before); topology.CanDrainHost(next, after, host) {
 		service.Host = host
 	}
 	known := subsetsOf(next, after)
@@ -180,7 +181,7 @@ func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, before
 
 // subsetsOf returns the versions of a service that callers may request from a gateway.
 func subsetsOf(s *state.State, service *intent.Object) (out []intent.Subset) {
-	for rule := range s.RulesOfService(service) {
+	for rule := range topology.RulesOfService(s, service) {
 		for _, subset := range intent.SubsetsOf(rule.RouteSpec()) {
 			if subset.Version != nil {
 				out = append(out, intent.Subset{Version: subset.Version})

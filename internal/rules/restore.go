@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // restore replaces the stored objects with those in a backup, without validating them again. Quarantines and credential
@@ -177,7 +178,7 @@ func (r restorer) keepExclusions(restored, own *intent.Object) {
 		isStolen = isStolen || isStolenHubCA(r.base.Get(holder))
 		break // a cluster with a CA from the hub never shares its trust domain
 	}
-	switch former := r.base.FormerDomain(spec.TrustDomain); {
+	switch former := topology.FormerDomain(r.base, spec.TrustDomain); {
 	case own != nil && (isStolen || own.IsQuarantined()):
 		spec.TrustDomain = own.ClusterSpec().TrustDomain
 		spec.MeshCA = own.ClusterSpec().MeshCA

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // withoutRevocations returns the changes from old to next that may do more than remove or narrow declared clients and
@@ -36,7 +37,7 @@ func onlyNarrowsClient(old, next *state.State, client intent.Path) bool {
 	if before == nil || after == nil || !intent.RestrictsCallers(after) {
 		return false
 	}
-	opensToAllAddresses := after.ServiceSpec().IsExposed() && old.ListsAddresses(before) && !next.ListsAddresses(after)
+	opensToAllAddresses := after.ServiceSpec().IsExposed() && topology.ListsAddresses(old, before) && !topology.ListsAddresses(next, after)
 	return !opensToAllAddresses && !opensToPeers(old, next, client) && clientVersion{next, client}.isWithin(clientVersion{old, client})
 }
 
@@ -50,10 +51,10 @@ func onlyNarrowsGroupClients(c state.Change) bool {
 // [txn.writeLimits].
 func onlyKeepsLimits(old *state.State, c state.Change) bool {
 	before, rest := c.Old.ServiceSpec(), *c.New.ServiceSpec()
-	if rest.OutsideCallers == v1.OutsideCIDRs && old.ListsAddresses(c.Old) {
+	if rest.OutsideCallers == v1.OutsideCIDRs && topology.ListsAddresses(old, c.Old) {
 		rest.OutsideCallers = before.OutsideCallers
 	}
-	if rest.CallsBetweenReplicas == v1.ReplicasDeny && !old.PeerAccessOf(c.Old).IsAllowed {
+	if rest.CallsBetweenReplicas == v1.ReplicasDeny && !topology.PeerAccessOf(old, c.Old).IsAllowed {
 		rest.CallsBetweenReplicas = before.CallsBetweenReplicas
 	}
 	return !intent.IsSameEncoded(c.New.Spec, before) && intent.IsSameEncoded(&rest, before)
@@ -86,7 +87,7 @@ func groupKeepsAccess(old, next *state.State, p intent.Path) bool {
 	for _, placement := range before.GroupSpec().Placements {
 		app := placement.App
 		keepsAccount := intent.IsSameEncoded(before.GroupSpec().ServiceAccounts[app], after.GroupSpec().ServiceAccounts[app])
-		keepsClusters := sets.New(next.ClustersOfApp(p, app)...).HasAll(old.ClustersOfApp(p, app)...)
+		keepsClusters := sets.New(topology.ClustersOfApp(next, p, app)...).HasAll(topology.ClustersOfApp(old, p, app)...)
 		if !keepsAccount || !keepsClusters {
 			return false
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // randomRolloutCommand draws a plain write, the start of a rollout, or an action on an active rollout.
@@ -95,8 +96,8 @@ func TestRevocationKeepsHeldServiceLimited(t *testing.T) {
 	s = mustApply(t, s, transaction(deleteOp(client("old", "").Path)))
 
 	for name, st := range map[string]*state.State{"the held State": s.BeforeRollouts(), "the State after an abort": mustApply(t, s, act(s, waves.Abort))} {
-		if !st.ListsAddresses(st.Get(service.Path)) || len(st.ClientsWithCIDRs(service.Path)) > 0 {
-			t.Errorf("in %s, the service is %+v, with the clients %v", name, st.Get(service.Path).Spec, st.ClientsWithCIDRs(service.Path))
+		if !topology.ListsAddresses(st, st.Get(service.Path)) || len(topology.ClientsWithCIDRs(st, service.Path)) > 0 {
+			t.Errorf("in %s, the service is %+v, with the clients %v", name, st.Get(service.Path).Spec, topology.ClientsWithCIDRs(st, service.Path))
 		}
 	}
 }

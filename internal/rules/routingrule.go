@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // checkRule validates a route against the objects that it refers to, its service's protocols, and the service's
@@ -82,7 +83,7 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 func (tx *txn) checkOverlap(o *intent.Object) error {
 	spec := o.RouteSpec()
 	keys := tx.matchKeys(o)
-	for other := range tx.next.RulesOfService(tx.next.Get(o.Path.Service())) {
+	for other := range topology.RulesOfService(tx.next, tx.next.Get(o.Path.Service())) {
 		theirs := other.RouteSpec()
 		if other.Path == o.Path || theirs.Priority != spec.Priority || !slices.Equal(keys, tx.matchKeys(other)) {
 			continue
@@ -134,7 +135,7 @@ func (tx *txn) matchKeys(rule *intent.Object) []string {
 func (tx *txn) checkRoutingRules(in *intent.Object) error {
 	before := tx.base.Get(in.Path)
 	hasMoved := before != nil && !intent.IsSameService(before, in) // the routes now belong to a different service
-	for rule := range tx.next.RoutingRules(in.Path) {
+	for rule := range topology.RoutingRules(tx.next, in.Path) {
 		if err := tx.checkRuleProtocol(rule); err != nil {
 			return intent.Errorf(intent.Invalid, "%s would become invalid: %s", document.Mention(rule.Path), err)
 		}
@@ -145,7 +146,7 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 			return intent.Errorf(intent.Conflict, "%s cannot move with the service: %s", document.Mention(rule.Path), err)
 		}
 	}
-	for rule := range tx.next.MirroredBy(in.Path) {
+	for rule := range topology.MirroredBy(tx.next, in.Path) {
 		if !in.ServiceSpec().IsHTTP() {
 			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service, so the service must have an HTTP port",
 				document.Mention(rule))
@@ -162,7 +163,7 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 func (tx *txn) checkRouteReferences(gone intent.Path) error {
 	switch gone.Kind() {
 	case intent.KindService:
-		for rule := range tx.next.MirroredBy(gone) {
+		for rule := range topology.MirroredBy(tx.next, gone) {
 			return intent.Errorf(intent.Conflict, "%s mirrors calls to this service: remove the mirror from that route first",
 				document.Mention(rule))
 		}
@@ -177,7 +178,7 @@ func (tx *txn) checkRouteReferences(gone intent.Path) error {
 
 // routeOfClient returns the first route that matches the calls of the client at p, or nil.
 func routeOfClient(st *state.State, p intent.Path) *intent.Object {
-	for route := range st.RoutingRules(p.Service()) {
+	for route := range topology.RoutingRules(st, p.Service()) {
 		for _, m := range route.RouteSpec().Match {
 			if slices.Contains(m.Clients, p.Name()) {
 				return route

@@ -9,11 +9,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // checkAgreement rejects a service intent that conflicts with another intent for the same service.
 func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
-	for _, other := range tx.next.IntentsOfService(in) {
+	for _, other := range topology.IntentsOfService(tx.next, in) {
 		if other.Path != in.Path {
 			intent.CheckAgreement(in, other, document.Mention(other.Path), tx.next.Host, tx.next.PodLabels, v)
 		}
@@ -25,7 +26,7 @@ const environmentAdvice = "for another environment, use another namespace, or an
 	"globalName only if the groups' clusters have separate trust domains, because their apps otherwise share their identities"
 
 // checkService checks that a service intent's global name belongs only to its service, that it agrees with the
-// service's other intents, and that it has no new [state.Conflict].
+// service's other intents, and that it has no new [topology.Conflict].
 func (tx *txn) checkService(in *intent.Object) error {
 	if err := tx.checkPodLabels(in); err != nil {
 		return err
@@ -44,7 +45,7 @@ func (tx *txn) checkService(in *intent.Object) error {
 	if msg := field.CheckHost(host); msg != "" {
 		at.Add("the resulting global name is invalid: %s", msg)
 	}
-	for other := range tx.next.ServicesOwningHost(host) {
+	for other := range topology.ServicesOwningHost(tx.next, host) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
 			advice, cause := "choose another globalName, or add the port to that intent's ports", at
 			hasSameName := tx.next.Get(other).ServiceSpec().ServiceName == spec.ServiceName
@@ -90,13 +91,13 @@ func (tx *txn) checkService(in *intent.Object) error {
 // intent or in two intents for the same service.
 func (tx *txn) checkGatewayClients(in *intent.Object, v *field.Violations) {
 	const remedy = "remove expose to keep your own gateway routes, or remove the client"
-	for _, other := range tx.next.IntentsOfService(in) {
+	for _, other := range topology.IntentsOfService(tx.next, in) {
 		switch {
 		case !intent.HaveCommonPort(in, other):
-		case in.ServiceSpec().IsExposed() && tx.next.GatewayClient(other.Path) != nil:
+		case in.ServiceSpec().IsExposed() && topology.GatewayClient(tx.next, other.Path) != nil:
 			v.In("expose").Add("publishes all paths, whatever %s with ingressGateway allows: "+remedy,
-				document.Mention(tx.next.GatewayClient(other.Path).Path))
-		case other.ServiceSpec().IsExposed() && tx.next.GatewayClient(in.Path) != nil:
+				document.Mention(topology.GatewayClient(tx.next, other.Path).Path))
+		case other.ServiceSpec().IsExposed() && topology.GatewayClient(tx.next, in.Path) != nil:
 			v.In("clients").Add("%s publishes all paths of the same port, whatever the client with ingressGateway allows: "+
 				remedy, document.Mention(other.Path))
 		}
@@ -117,7 +118,7 @@ func (tx *txn) checkPodLabels(service *intent.Object) error {
 
 // mayShareHost reports whether two services may have the same global name.
 func (tx *txn) mayShareHost(a, b *intent.Object) bool {
-	return intent.IsSameService(a, b) || tx.next.AreVersions(a, b)
+	return intent.IsSameService(a, b) || topology.AreVersions(tx.next, a, b)
 }
 
 // maxServiceSize limits the product of a service's lists. Each client namespace receives a copy of
@@ -133,8 +134,8 @@ func (s serviceSize) total() int64 { return s.clients * s.ports * s.routes }
 func sizeOfService(st *state.State, in *intent.Object) (serviceSize, error) {
 	var clients, routes int
 	ports := map[int]bool{}
-	services := st.IntentsOfService(in)
-	catchAll := st.CatchAllRoute(services)
+	services := topology.IntentsOfService(st, in)
+	catchAll := topology.CatchAllRoute(st, services)
 	for _, service := range services {
 		for _, port := range service.ServiceSpec().AllPorts() {
 			ports[port.Port] = true
@@ -142,8 +143,8 @@ func sizeOfService(st *state.State, in *intent.Object) (serviceSize, error) {
 		for client := range st.List(intent.KindClient, service.Path) {
 			clients += max(1, len(client.ClientSpec().Namespaces))
 		}
-		for rule := range st.RoutingRules(service.Path) {
-			spec := state.EffectiveRoute(rule, catchAll)
+		for rule := range topology.RoutingRules(st, service.Path) {
+			spec := topology.EffectiveRoute(rule, catchAll)
 			text, err := json.Marshal(spec)
 			if err != nil {
 				return serviceSize{}, err
@@ -198,10 +199,10 @@ func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
 
 // checkScope rejects a split by cluster for a service whose calls stay in the caller's cluster.
 func (tx *txn) checkScope(in *intent.Object) error {
-	if tx.next.Visibility(in).Scope() != v1.ScopeCluster {
+	if topology.VisibilityOf(tx.next, in).Scope() != v1.ScopeCluster {
 		return nil
 	}
-	if rule := tx.next.RuleSplittingByCluster(in); rule != "" {
+	if rule := topology.RuleSplittingByCluster(tx.next, in); rule != "" {
 		return intent.Errorf(intent.Conflict,
 			"%s splits calls by cluster, but with scope cluster calls never leave the caller's cluster: remove the clusters from the split, or widen the scope",
 			document.Mention(rule))

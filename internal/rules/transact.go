@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // transact applies the operations in order, then validates their combined result.
@@ -242,7 +243,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 		below = append(below, o)
 	}
 	if op.Path.Kind() == intent.KindCluster {
-		below = slices.AppendSeq(below, tx.next.GeneratorResults(op.Path))
+		below = slices.AppendSeq(below, topology.GeneratorResults(tx.next, op.Path))
 		below = slices.AppendSeq(below, tx.next.List(intent.KindJoinRequest, intent.JoinRequestsOf(op.Path)))
 		if agent := tx.next.Get(intent.AgentPath(op.Path)); agent != nil {
 			below = append(below, agent)

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // WithClusterDefaults returns a copy of a cluster record with defaults for its trust domain and mesh CA source.
@@ -75,7 +76,7 @@ func PreviousIdentity(st *state.State, cluster intent.Path) (state.ClusterIdenti
 	if previous.TrustDomain == "" || previous.ShutOutReason != "" {
 		return previous, false
 	}
-	former := st.FormerDomain(previous.TrustDomain)
+	former := topology.FormerDomain(st, previous.TrustDomain)
 	if former != nil && former.IsStolen {
 		return previous, false
 	}
@@ -102,7 +103,7 @@ func NewTrustDomain(st *state.State, cluster intent.Path) string {
 
 	suffix := st.Settings().HostSuffix
 	domain := label + "." + suffix
-	for n := 2; st.HasTrustDomainLabel(domain) && !wasDroppedByRestore(st, cluster, domain); n++ {
+	for n := 2; topology.HasTrustDomainLabel(st, domain) && !wasDroppedByRestore(st, cluster, domain); n++ {
 		domain = fmt.Sprintf("%s-%d.%s", label, n, suffix)
 	}
 	return domain
@@ -111,13 +112,13 @@ func NewTrustDomain(st *state.State, cluster intent.Path) string {
 // wasDroppedByRestore reports whether cluster used domain until the restore of another store's backup deleted the
 // cluster. Such a restore records no identity in a tombstone.
 func wasDroppedByRestore(st *state.State, cluster intent.Path, domain string) bool {
-	former := st.FormerDomain(domain)
+	former := topology.FormerDomain(st, domain)
 	belongedToCluster := former != nil && former.Cluster == cluster
 	if !belongedToCluster || former.IsStolen || former.IsRetired {
 		return false
 	}
 	tombstone, _ := st.Tombstone(cluster)
-	return st.Get(cluster) == nil && tombstone.Identity.TrustDomain == "" && !st.HasTrustDomain(domain)
+	return st.Get(cluster) == nil && tombstone.Identity.TrustDomain == "" && !topology.HasTrustDomain(st, domain)
 }
 
 // checkTrustDomain checks that a cluster with a CA from the hub has a unique trust domain, and that no cluster
@@ -149,7 +150,7 @@ func (tx *txn) checkTrustDomain(o *intent.Object, spec *v1.ClusterSpec) error {
 
 // stolenDomain returns the record of a former trust domain whose stolen CA may still be valid, or nil.
 func (tx *txn) stolenDomain(domain string) *intent.FormerDomainSpec {
-	if former := tx.next.FormerDomain(domain); former != nil && former.IsStolen && former.ExpiresAt.After(tx.next.Time()) {
+	if former := topology.FormerDomain(tx.next, domain); former != nil && former.IsStolen && former.ExpiresAt.After(tx.next.Time()) {
 		return former
 	}
 	return nil
@@ -168,7 +169,7 @@ func (tx *txn) recordFormerDomains() {
 		if keepsDomain || domain == intent.IstioTrustDomain {
 			continue
 		}
-		if tx.next.HasTrustDomain(domain) && !isStolenHubCA(c.Old) {
+		if topology.HasTrustDomain(tx.next, domain) && !isStolenHubCA(c.Old) {
 			continue
 		}
 		former := intent.FormerDomainSpec{
@@ -202,7 +203,7 @@ func (tx *txn) recordFormerDomains() {
 // markEarlierDomainsStolen assumes that a stolen machine still had the keys for the cluster's earlier trust domains.
 func (tx *txn) markEarlierDomainsStolen(cluster intent.Path) {
 	for o := range tx.base.List(intent.KindFormerDomain, "") {
-		if former := *o.FormerDomainSpec(); former.Cluster == cluster && !tx.next.HasTrustDomain(former.TrustDomain) {
+		if former := *o.FormerDomainSpec(); former.Cluster == cluster && !topology.HasTrustDomain(tx.next, former.TrustDomain) {
 			former.IsStolen = true
 			tx.putFormerDomain(former)
 		}
@@ -216,7 +217,7 @@ func isStolenHubCA(record *intent.Object) bool {
 // putFormerDomain stores a former trust domain. It never shortens an existing record's expiry or clears its
 // stolen flag.
 func (tx *txn) putFormerDomain(former intent.FormerDomainSpec) {
-	if known := tx.next.FormerDomain(former.TrustDomain); known != nil && known.ExpiresAt.After(former.ExpiresAt) {
+	if known := topology.FormerDomain(tx.next, former.TrustDomain); known != nil && known.ExpiresAt.After(former.ExpiresAt) {
 		former.Since = known.Since
 		former.ExpiresAt = known.ExpiresAt
 	}

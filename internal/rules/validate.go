@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // conflictError returns the violations in v as an [intent.Error] of kind [intent.Conflict], or nil if there are
@@ -137,7 +138,7 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 func (tx *txn) addAffected(o *intent.Object, cause intent.Path, services, resources affectedObjects) {
 	if o.Kind() == intent.KindIstioResource {
 		resources.add(o.Path, cause)
-		for _, in := range tx.next.ServicesRoutedBy(o) {
+		for _, in := range topology.ServicesRoutedBy(tx.next, o) {
 			services.add(in, cause)
 		}
 		return
@@ -154,7 +155,7 @@ func (tx *txn) addAffected(o *intent.Object, cause intent.Path, services, resour
 	for r := range tx.next.List(intent.KindIstioResource, o.Path) {
 		tx.addAffected(r, cause, services, resources)
 	}
-	for r := range tx.next.CompetingSidecars(o) {
+	for r := range topology.CompetingSidecars(tx.next, o) {
 		resources.add(r.Path, cause)
 	}
 }

@@ -66,7 +66,7 @@ func (s *State) HasClusterRole(user string, groups []string, cluster intent.Path
 		return false
 	}
 	isBound := func(subject v1.Subject) bool {
-		return s.has(ByClusterRole, cluster.ClusterName()+"/"+subjectKey(subject))
+		return s.Has(ByClusterRole, cluster.ClusterName()+"/"+subjectKey(subject))
 	}
 	return isBound(v1.Subject{User: user}) || slices.ContainsFunc(groups, func(g string) bool { return isBound(v1.Subject{Group: g}) })
 }

@@ -21,7 +21,7 @@ const chunkTimeout = 30 * time.Minute
 // applyChunk stores a chunk or, if it is the last chunk, applies the completed outcome. It returns [ErrStale]
 // if an earlier chunk is missing.
 func (s *State) applyChunk(c Chunk, at time.Time) (*State, Result, error) {
-	next := s.withoutCaches()
+	next := s.WithoutCaches()
 	unchanged := Result{Revision: s.revision}
 	if !c.IsLast {
 		c.At = later(NormalizeTime(at), s.at) // chunks expire according to the State's clock

@@ -1,7 +1,7 @@
-// Package state stores the objects of package intent, and answers queries about them.
+// Package state stores and indexes the objects of package intent. Package topology derives the mesh from them.
 //
-// A [State] is the entire content of a store at one revision. It is immutable, so readers need no lock. The
-// queries for each kind of object are in the file named after the kind. A cluster's objects are generated from
+// A [State] is the entire content of a store at one revision. It is immutable, so readers need no lock. Read it with
+// [State.Get], [State.List], [State.Lookup] and [State.SelectClusters]. A cluster's objects are generated from
 // [State.ForCluster], which includes the changes of the rollouts that have reached the cluster.
 //
 // A writer records its changes in a [Txn], and commits the resulting [Outcome] through a [Writer]. Every node
@@ -13,19 +13,6 @@
 // input to the clusters' configuration must either be recorded in [SideEffects] or break the history.
 //
 // Log entries are encoded outcomes. Snapshots and backups consist of [Record] values.
-//
-// # Files
-//
-// Start with state.go, txn.go and outcome.go.
-//
-//	storage    tree.go, index.go and clientindex.go; record.go, format.go and storedfield.go define what is persisted
-//	writes     txn.go, outcome.go, chunk.go and writer.go; readset.go detects concurrent writes, and receipt.go repeated ones
-//	the past   change.go, history.go, historygap.go, sideeffects.go, deletion.go and timeline.go
-//	rollouts   rollout.go, overlay.go and reservation.go
-//	placement  selection.go and placement.go find an app's clusters, visibility.go the instances that a caller may reach,
-//	           and trustdomain.go the identities that they admit
-//	conflicts  conflict.go, with the search for each kind in that kind's file
-//	access     authorization.go, revocation.go and quarantine.go
 //
 // # Kinds of State
 //

@@ -3,7 +3,6 @@ package state
 import (
 	"bytes"
 	"encoding/json"
-	"iter"
 	"slices"
 	"strings"
 
@@ -16,7 +15,7 @@ func EntryHosts(o *v1.KubernetesObject) []string {
 	if o.Kind != "ServiceEntry" {
 		return nil
 	}
-	return specHosts(o)
+	return SpecHosts(o)
 }
 
 // RuleHosts returns the host of a DestinationRule that would compete with the generated rule if the host were a
@@ -33,15 +32,15 @@ func RuleHosts(o *v1.KubernetesObject) []string {
 		return nil
 	}
 	host := strings.ToLower(spec.Host)
-	if strings.ContainsRune(host, 0) || strings.HasSuffix(routedHost(host, ""), ".svc") { // NUL separates the parts of a key
+	if strings.ContainsRune(host, 0) || strings.HasSuffix(RoutedHost(host, ""), ".svc") { // NUL separates the parts of a key
 		return nil
 	}
 	return []string{host}
 }
 
-// specHosts returns the lowercased hosts in the resource's spec. It returns nil if the spec can't be decoded,
+// SpecHosts returns the lowercased hosts in the resource's spec. It returns nil if the spec can't be decoded,
 // which Istio's validation rejects anyway.
-func specHosts(o *v1.KubernetesObject) []string {
+func SpecHosts(o *v1.KubernetesObject) []string {
 	var spec struct {
 		Hosts []string `json:"hosts"`
 	}
@@ -54,64 +53,9 @@ func specHosts(o *v1.KubernetesObject) []string {
 	return spec.Hosts
 }
 
-// servicesRoutedBy returns the services whose calls a VirtualService in namespace may route, or nil for other
-// kinds.
-func (s *State) servicesRoutedBy(o *v1.KubernetesObject, namespace string) []intent.Path {
-	var out []intent.Path
-	hasServiceName := false
-	for _, host := range routedHosts(o, namespace) {
-		out = slices.AppendSeq(out, s.Lookup(ByHost, host))
-		if name, rest, _ := strings.Cut(strings.TrimSuffix(host, ".svc"), "."); strings.HasSuffix(host, ".svc") {
-			out = slices.AppendSeq(out, s.Lookup(ByService, rest+"/"+name))
-			hasServiceName = true
-		}
-	}
-	if hasServiceName { // a global name may also be a Kubernetes name with any cluster's domain
-		for _, h := range specHosts(o) {
-			out = slices.AppendSeq(out, s.Lookup(ByHost, h))
-		}
-	}
-	return out
-}
-
-// ServicesRoutedBy returns the services whose calls an Istio resource may route.
-func (s *State) ServicesRoutedBy(resource *intent.Object) []intent.Path {
-	return s.servicesRoutedBy(&resource.IstioResourceSpec().Resource, s.ResourceNamespace(resource))
-}
-
-// VirtualServicesOf yields the Istio resources that route calls to the service described by in, each with the
-// host that it names.
-func (s *State) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, string] {
-	return func(yield func(*intent.Object, string) bool) {
-		if s.Len(intent.KindIstioResource) == 0 {
-			return
-		}
-		service := in.ServiceSpec().ServiceName + "." + s.Namespace(in.Path) + ".svc"
-		for _, host := range []string{routedHost(s.Host(in), ""), service} {
-			for resource := range s.Lookup(ByRouteHost, host) {
-				if !yield(s.Get(resource), host) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// HasVirtualService reports whether an Istio resource on cluster, in any of namespaces, routes calls to the
-// service described by in.
-func (s *State) HasVirtualService(in, cluster *intent.Object, namespaces []string) bool {
-	for o := range s.VirtualServicesOf(in) {
-		isDelivered := o.IstioResourceSpec().Clusters.Includes(cluster) && !s.IsLeftOut(o, WholeIntent, cluster.Path)
-		if isDelivered && slices.Contains(namespaces, s.ResourceNamespace(o)) {
-			return true
-		}
-	}
-	return false
-}
-
-// routedHosts returns the hosts for which a VirtualService routes calls inside the mesh. It returns nil for
+// RoutedHosts returns the hosts for which a VirtualService routes calls inside the mesh. It returns nil for
 // other kinds, and for a VirtualService that applies only to gateways.
-func routedHosts(o *v1.KubernetesObject, namespace string) []string {
+func RoutedHosts(o *v1.KubernetesObject, namespace string) []string {
 	var spec struct {
 		Gateways []string `json:"gateways"`
 	}
@@ -121,17 +65,17 @@ func routedHosts(o *v1.KubernetesObject, namespace string) []string {
 	if len(spec.Gateways) > 0 && !slices.Contains(spec.Gateways, "mesh") {
 		return nil
 	}
-	hosts := specHosts(o)
+	hosts := SpecHosts(o)
 	for i, h := range hosts {
-		hosts[i] = routedHost(h, namespace)
+		hosts[i] = RoutedHost(h, namespace)
 	}
 	return hosts
 }
 
-// routedHost returns a host of a VirtualService in a form that is independent
+// RoutedHost returns a host of a VirtualService in a form that is independent
 // of the cluster's domain: name.namespace.svc for a Kubernetes name, even a
 // short one.
-func routedHost(host, namespace string) string {
+func RoutedHost(host, namespace string) string {
 	parts := strings.Split(host, ".")
 	switch {
 	case len(parts) == 1 && namespace != "":
@@ -142,8 +86,8 @@ func routedHost(host, namespace string) string {
 	return host
 }
 
-// anyHost stands for a set of hosts that can't be enumerated.
-const anyHost = "*"
+// AnyHost stands for a set of hosts that can't be enumerated.
+const AnyHost = "*"
 
 // hostFields are the fields of ServiceEntries, DestinationRules and VirtualServices that contain hosts,
 // directly or nested.
@@ -165,8 +109,8 @@ func (f *hostFields) all() []string {
 	return out
 }
 
-// namedHosts returns the hosts that an intent defines or routes to, in the form of routedHost.
-func (s *State) namedHosts(o *intent.Object) []string {
+// NamedHosts returns the hosts that an intent defines or routes to, in the form of routedHost.
+func (s *State) NamedHosts(o *intent.Object) []string {
 	var hosts []string
 	namespace := s.Namespace(o.Path)
 	switch spec := o.Spec.(type) {
@@ -178,11 +122,11 @@ func (s *State) namedHosts(o *intent.Object) []string {
 		var fields hostFields
 		switch r := &spec.Resource; {
 		case r.Kind == "Gateway":
-			return []string{anyHost} // routes refer to it by name
+			return []string{AnyHost} // routes refer to it by name
 		case !slices.Contains([]string{"ServiceEntry", "DestinationRule", "VirtualService"}, r.Kind):
 			return nil
 		case json.Unmarshal(r.Spec, &fields) != nil || bytes.Contains(r.Spec, []byte(v1.GeneratedPrefix)):
-			return []string{anyHost}
+			return []string{AnyHost}
 		}
 		hosts = fields.all()
 		namespace = s.ResourceNamespace(o)
@@ -190,49 +134,10 @@ func (s *State) namedHosts(o *intent.Object) []string {
 	hosts = slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
 	for i, host := range hosts {
 		if strings.ContainsAny(host, "*\x00") {
-			return []string{anyHost}
+			return []string{AnyHost}
 		}
-		hosts[i] = routedHost(strings.ToLower(host), namespace)
+		hosts[i] = RoutedHost(strings.ToLower(host), namespace)
 	}
 	slices.Sort(hosts)
 	return slices.Compact(hosts)
-}
-
-// ResourcesNaming returns the Istio resources that may define host or route to it.
-func (s *State) ResourcesNaming(host string) []*intent.Object {
-	out := slices.Collect(s.objectsAt(s.Lookup(ByNamedHost, routedHost(host, ""))))
-	return slices.AppendSeq(out, s.objectsAt(s.Lookup(ByNamedHost, anyHost)))
-}
-
-// RelatedByHost returns the services, external services and Istio resources that may name one of the same hosts
-// as the intent o. The result may contain duplicates. ok is false if there are more than most results, or if
-// the effect of o is not limited to specific hosts.
-func (s *State) RelatedByHost(o *intent.Object, most int) (related []intent.Path, ok bool) {
-	hosts := s.namedHosts(o)
-	if len(hosts) == 0 || hosts[0] == anyHost {
-		return nil, false
-	}
-	lookups := []iter.Seq[intent.Path]{
-		s.Lookup(ByNamedHost, anyHost),
-		s.lookupPrefix(ByExternalServiceHost, "*"),
-		s.lookupPrefix(ByExternal, "*"),
-	}
-	for _, host := range hosts {
-		lookups = append(lookups, s.Lookup(ByNamedHost, host))
-		for _, class := range []Index{ByHost, ByExternal, ByExternalServiceHost} {
-			lookups = append(lookups, s.lookupPrefix(class, host)) // routedHost strips the cluster domain
-		}
-		if words := strings.Split(host, "."); len(words) > 1 {
-			lookups = append(lookups, s.Lookup(ByService, words[1]+"/"+words[0]))
-		}
-	}
-	for _, paths := range lookups {
-		for p := range paths {
-			related = append(related, p)
-			if len(related) > most {
-				return nil, false
-			}
-		}
-	}
-	return related, true
 }

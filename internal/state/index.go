@@ -47,11 +47,11 @@ const (
 	ByRoutedCluster   Index = "routedcluster" // cluster → route that names it
 	ByMirror          Index = "mirror"        // service → route that mirrors calls to it
 	ByRouteHost       Index = "routehost"     // host that a VirtualService routes → Istio resource
-	ByNamedHost       Index = "namedhost"     // see namedHosts → Istio resource
+	ByNamedHost       Index = "namedhost"     // see NamedHosts → Istio resource
 	ByExternal        Index = "external"      // external name → service
-	ByExternalDomain  Index = "externalzone"  // see domainsAbove → service
+	ByExternalDomain  Index = "externalzone"  // see DomainsAbove → service
 	ByExternalPort    Index = "externalport"  // exposed plain TCP port → service
-	ByCertificate     Index = "certificate"   // see certificateKey → service
+	ByCertificate     Index = "certificate"   // see CertificateKey → service
 	ByNamespace       Index = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
 	ByLogicalCloud    Index = "cloud"         // logical cloud → group that names it
 	ByClosedNamespace Index = "closed"        // namespace, and "" for all → group that closes it
@@ -62,7 +62,7 @@ const (
 	ByClientNamespace Index = "clientns"      // namespace and group → client that lists the namespace and whose app is in the group
 	BySet             Index = "set"           // value of [intent.SetLabel] → any object
 	ByDataPlane       Index = "dataplane"     // "" → cluster or group that specifies a data plane
-	ByInstanceHost    Index = "instancehost"  // see hostOfInstance → service, external service or ServiceEntry
+	ByInstanceHost    Index = "instancehost"  // see HostOfInstance → service, external service or ServiceEntry
 	ByScopeLabel      Index = "scopelabel"    // label key → service with that label scope
 	ByKeySet          Index = "keyset"        // jwksUri → service
 	ByActiveRollout   Index = "rollout"       // "" → rollout that has not ended
@@ -98,8 +98,8 @@ func (s *State) Lookup(c Index, value string) iter.Seq[intent.Path] {
 	return func(yield func(intent.Path) bool) { s.scanIndex(indexKey(c, value, ""), yield) }
 }
 
-// lookupPrefix yields the paths stored in the index c under all values that start with prefix.
-func (s *State) lookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
+// LookupPrefix yields the paths stored in the index c under all values that start with prefix.
+func (s *State) LookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
 	if s.reads != nil {
 		s.reads.add(prefixKey(c, prefix))
 	}
@@ -113,8 +113,8 @@ func (s *State) scanIndex(prefix string, yield func(intent.Path) bool) {
 	})
 }
 
-// objectsAt yields the object at each of paths.
-func (s *State) objectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] {
+// ObjectsAt yields the object at each of paths.
+func (s *State) ObjectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for p := range paths {
 			if !yield(s.Get(p)) {
@@ -124,8 +124,8 @@ func (s *State) objectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] 
 	}
 }
 
-// has reports whether the index c has any entry for value.
-func (s *State) has(c Index, value string) bool {
+// Has reports whether the index c has any entry for value.
+func (s *State) Has(c Index, value string) bool {
 	for range s.Lookup(c, value) {
 		return true
 	}
@@ -134,13 +134,13 @@ func (s *State) has(c Index, value string) bool {
 
 // keysOf returns an object's index keys.
 func (s *State) keysOf(o *intent.Object) (keys []string) {
-	s.addKeys(o, func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) })
+	s.AddKeys(o, func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) })
 	return keys
 }
 
-// addKeys calls add with each value under which an index lists o. The values of services, clients, external services
+// AddKeys calls add with each value under which an index lists o. The values of services, clients, external services
 // and Istio resources also depend on their group; see [changesIndexKeys].
-func (s *State) addKeys(o *intent.Object, add func(Index, string)) {
+func (s *State) AddKeys(o *intent.Object, add func(Index, string)) {
 	switch spec := o.Spec.(type) {
 	case *v1.ClusterSpec:
 		for _, a := range spec.ConfigSourceHosts {
@@ -148,7 +148,7 @@ func (s *State) addKeys(o *intent.Object, add func(Index, string)) {
 		}
 		if spec.TrustDomain != intent.IstioTrustDomain {
 			add(ByTrustDomain, spec.TrustDomain)
-			add(ByDomainLabel, firstLabel(spec.TrustDomain))
+			add(ByDomainLabel, FirstLabel(spec.TrustDomain))
 			if o.IsQuarantined() {
 				add(ByStolenDomain, "")
 			}
@@ -162,7 +162,7 @@ func (s *State) addKeys(o *intent.Object, add func(Index, string)) {
 			}
 		}
 	case *intent.FormerDomainSpec:
-		add(ByDomainLabel, firstLabel(spec.TrustDomain))
+		add(ByDomainLabel, FirstLabel(spec.TrustDomain))
 		if spec.IsStolen {
 			add(ByStolenDomain, "")
 		}
@@ -231,7 +231,7 @@ func (s *State) addKeys(o *intent.Object, add func(Index, string)) {
 func (s *State) addServiceKeys(o *intent.Object, spec *v1.ServiceSpec, add func(Index, string)) {
 	add(ByHost, s.Host(o))
 	add(ByGatewayHost, s.GatewayHost(o))
-	add(ByInstanceHost, hostOfInstance(s.Host(o)))
+	add(ByInstanceHost, HostOfInstance(s.Host(o)))
 	add(ByService, s.Namespace(o.Path)+"/"+spec.ServiceName)
 	add(ByPodSelector, s.Namespace(o.Path)+"/"+s.PodLabels(o))
 	for _, label := range intent.LabelPairs(s.PodLabels(o)) {
@@ -242,7 +242,7 @@ func (s *State) addServiceKeys(o *intent.Object, spec *v1.ServiceSpec, add func(
 	}
 	for _, host := range s.ExternalHosts(o) {
 		add(ByExternal, host)
-		for _, domain := range domainsAbove(host) {
+		for _, domain := range DomainsAbove(host) {
 			add(ByExternalDomain, domain)
 		}
 	}
@@ -251,7 +251,7 @@ func (s *State) addServiceKeys(o *intent.Object, spec *v1.ServiceSpec, add func(
 			add(ByKeySet, rule.JWKSURI)
 		}
 	}
-	if key := certificateKey(spec); key != "" {
+	if key := CertificateKey(spec); key != "" {
 		add(ByCertificate, key)
 	}
 	exposures, _ := spec.Exposures()
@@ -263,14 +263,14 @@ func (s *State) addServiceKeys(o *intent.Object, spec *v1.ServiceSpec, add func(
 }
 
 func (s *State) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec, add func(Index, string)) {
-	add(ByIstioResource, s.istioResourceKey(o))
-	for _, h := range s.namedHosts(o) {
+	add(ByIstioResource, s.IstioResourceKey(o))
+	for _, h := range s.NamedHosts(o) {
 		add(ByNamedHost, h)
 	}
 	for _, h := range EntryHosts(&spec.Resource) {
 		if field.CheckHost(strings.TrimPrefix(h, "*.")) == "" {
 			add(ByEntryHost, h)
-			add(ByInstanceHost, hostOfInstance(h))
+			add(ByInstanceHost, HostOfInstance(h))
 		}
 	}
 	for _, h := range RuleHosts(&spec.Resource) {
@@ -281,7 +281,7 @@ func (s *State) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec
 			add(ByEntryAddress, prefix.String())
 		}
 	}
-	for _, h := range routedHosts(&spec.Resource, s.ResourceNamespace(o)) {
+	for _, h := range RoutedHosts(&spec.Resource, s.ResourceNamespace(o)) {
 		if !strings.ContainsRune(h, 0) { // NUL separates the parts of a key
 			add(ByRouteHost, h)
 		}
@@ -291,7 +291,7 @@ func (s *State) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec
 // addClusterKeys adds the index keys for the clusters that o selects.
 func addClusterKeys(o *intent.Object, add func(Index, string)) {
 	group, isGroup := o.Spec.(*intent.GroupSpec)
-	for _, c := range clusterSelectors(o) {
+	for _, c := range ClusterSelectors(o) {
 		for _, r := range c.Clusters {
 			if r.ClusterLabel != "" {
 				continue
@@ -321,7 +321,7 @@ func changesIndexKeys(old, next *intent.Object) bool {
 
 // namespacedObjects returns the objects whose index keys contain a group's namespace.
 func (s *State) namespacedObjects(group intent.Path) []*intent.Object {
-	out := slices.Collect(s.objectsAt(s.CrossGroupClients(group)))
+	out := slices.Collect(s.ObjectsAt(s.CrossGroupClients(group)))
 	for _, k := range []intent.Kind{intent.KindService, intent.KindClient, intent.KindExternalService, intent.KindIstioResource} {
 		out = slices.AppendSeq(out, s.List(k, group))
 	}

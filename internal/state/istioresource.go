@@ -2,13 +2,9 @@ package state
 
 import (
 	"encoding/json"
-	"iter"
 	"net/netip"
-	"slices"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
@@ -19,41 +15,6 @@ func (s *State) ResourceNamespace(o *intent.Object) string {
 		return ns
 	}
 	return s.Namespace(o.Path)
-}
-
-// ResourcesIn yields the Istio resources of an API group and kind in a
-// namespace, for any cluster.
-func (s *State) ResourcesIn(apiGroup, kind, namespace string) iter.Seq[*intent.Object] {
-	return s.objectsAt(s.lookupPrefix(ByIstioResource, apiGroup+"/"+kind+"/"+namespace+"/"))
-}
-
-// findResourceConflicts finds the Istio resources with the same name, and the external services for the hosts of a ServiceEntry.
-func (f *conflictFinder) findResourceConflicts() {
-	resource := &f.own.IstioResourceSpec().Resource
-	part := WholeIntent
-	if slices.Contains([]string{"AuthorizationPolicy", "PeerAuthentication", "NetworkPolicy"}, resource.Kind) {
-		part = PolicyNamePart
-	}
-	for other := range f.state.objectsAt(f.state.Lookup(ByIstioResource, f.state.istioResourceKey(f.own))) {
-		f.compare(part, other, func(v *field.Violations, cluster string) {
-			v.In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is already defined by %s",
-				resource.Kind, f.state.ResourceNamespace(f.own), resource.Metadata.Name, cluster, document.Mention(other.Path))
-		})
-	}
-	for i, host := range EntryHosts(resource) {
-		for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceHost, host)) {
-			f.compare(WholeIntent, other, func(v *field.Violations, _ string) {
-				v.In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", host, document.Mention(other.Path))
-			})
-		}
-	}
-}
-
-// ResourcesWithAddress yields the Istio resources whose ServiceEntry lists address, an IP address or CIDR, in
-// any notation.
-func (s *State) ResourcesWithAddress(address string) iter.Seq[*intent.Object] {
-	prefix, _ := PrefixOf(address) // an invalid prefix matches nothing in the index
-	return s.objectsAt(s.Lookup(ByEntryAddress, prefix.String()))
 }
 
 // EntryAddresses returns the addresses of a ServiceEntry, or nil for other kinds.
@@ -83,7 +44,7 @@ func PrefixOf(text string) (netip.Prefix, bool) {
 	return prefix, true
 }
 
-// istioResourceKey returns the identity of an Istio resource within a cluster.
-func (s *State) istioResourceKey(o *intent.Object) string {
+// IstioResourceKey returns the identity of an Istio resource within a cluster.
+func (s *State) IstioResourceKey(o *intent.Object) string {
 	return o.IstioResourceSpec().Resource.Key(s.ResourceNamespace(o))
 }

@@ -39,7 +39,7 @@ func (s *State) WithHold(o *intent.Object) *State {
 		return known.state
 	}
 
-	out := s.withoutCaches()
+	out := s.WithoutCaches()
 	var tx *Txn
 	if isReusable && !known.missesWriteTo(r.Hold) {
 		tx = known.catchUp(s, r)

@@ -27,12 +27,12 @@ func (s *State) CheckNotShutOut(cluster intent.Path) error {
 // ShutOutRevision returns the last revision that wrote a quarantined or retired cluster, or the former trust domain of
 // such a cluster. It returns 0 if there are none.
 func (s *State) ShutOutRevision() intent.Revision {
-	if !s.has(ByShutOut, "") {
+	if !s.Has(ByShutOut, "") {
 		return 0
 	}
 	type key struct{}
-	return summarizeFleet(s, key{}, func() (last intent.Revision) {
-		for o := range s.objectsAt(s.Lookup(ByShutOut, "")) {
+	return SummarizeFleet(s, key{}, func() (last intent.Revision) {
+		for o := range s.ObjectsAt(s.Lookup(ByShutOut, "")) {
 			last = max(last, o.Revision())
 		}
 		return last

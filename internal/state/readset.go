@@ -86,7 +86,7 @@ func listKeys(kind intent.Kind, prefix string) iter.Seq[uint64] {
 func kindKey(kind intent.Kind) uint64 { return hashKey(kind, "/") }
 
 // prefixKey returns the key for scans of an index by prefix. A value has the same key as the prefixes by which
-// [State.lookupPrefix] finds it.
+// [State.LookupPrefix] finds it.
 func prefixKey(index Index, value string) uint64 {
 	end := strings.IndexAny(value, "/*")
 	if index == ByIstioResource {
@@ -148,7 +148,7 @@ func track[Space, Name ~string](s *keySet, space Space, name Name) {
 // WithReadSet returns a copy of s that records which parts of the state its queries read. The States that are
 // derived from the copy add to the same read set.
 func (s *State) WithReadSet() *State {
-	out := s.withoutCaches() // a cached result would hide its reads
+	out := s.WithoutCaches() // a cached result would hide its reads
 	out.reads = newKeySet()
 	return out
 }

@@ -114,7 +114,7 @@ func later(a, b time.Time) time.Time {
 
 // IsFromStolenMachine reports whether an agent's certificate was issued before its cluster gave up a stolen trust domain.
 func (s *State) IsFromStolenMachine(cluster intent.Path, issuedAt time.Time) bool {
-	for o := range s.objectsAt(s.Lookup(ByStolenDomain, "")) {
+	for o := range s.ObjectsAt(s.Lookup(ByStolenDomain, "")) {
 		former, ok := o.Spec.(*intent.FormerDomainSpec)
 		if ok && former.Cluster == cluster && issuedAt.Before(former.Since.Truncate(time.Second)) {
 			return true

@@ -26,7 +26,7 @@ func (s *State) rolloutsBy(index Index, value string) []*intent.Object {
 		return nil
 	}
 	s.reads.add(kindKey(intent.KindRollout))
-	return slices.SortedFunc(s.Untracked().objectsAt(slices.Values(paths)), compareRollouts)
+	return slices.SortedFunc(s.Untracked().ObjectsAt(slices.Values(paths)), compareRollouts)
 }
 
 // ActiveRollouts returns the rollouts that have not ended, oldest first.

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/sorted"
 )
 
 // A selection holds the clusters that one selector matches, and the summaries that callers have computed from
@@ -44,10 +45,10 @@ func (m members) with(cluster intent.Path, record *intent.Object) members {
 // to a cluster record must replace it.
 type selections struct {
 	mu    sync.Mutex
-	byKey map[selectionKey]*selection
+	byKey map[SelectionKey]*selection
 
 	// If only one cluster has changed, the earlier results avoid a scan of the whole fleet.
-	earlier map[selectionKey]members
+	earlier map[SelectionKey]members
 	changed intent.Path
 }
 
@@ -55,7 +56,7 @@ type selections struct {
 func (c *selections) after(cluster intent.Path) *selections {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	next := &selections{earlier: make(map[selectionKey]members, len(c.byKey)), changed: cluster}
+	next := &selections{earlier: make(map[SelectionKey]members, len(c.byKey)), changed: cluster}
 	for key, selected := range c.byKey {
 		next.earlier[key] = selected.members
 	}
@@ -65,16 +66,17 @@ func (c *selections) after(cluster intent.Path) *selections {
 // maxSelections limits the size of the cache, which would otherwise keep the selectors of all replaced groups.
 const maxSelections = 4096
 
-// A selectionKey identifies a selector. A list of clusters may be long, so the key uses the list's address
+// A SelectionKey identifies a selector. A list of clusters may be long, so the key uses the list's address
 // instead of its contents.
-type selectionKey struct {
+type SelectionKey struct {
 	labels string
 	first  *intent.ClusterRef
 	length int
 }
 
-func newSelectionKey(selector intent.ClusterSelector) selectionKey {
-	key := selectionKey{length: len(selector.Clusters)}
+// NewSelectionKey returns the key of selector.
+func NewSelectionKey(selector intent.ClusterSelector) SelectionKey {
+	key := SelectionKey{length: len(selector.Clusters)}
 	if key.length > 0 {
 		key.first = &selector.Clusters[0]
 	}
@@ -154,7 +156,7 @@ func (c *selections) recordsOf(clusters []intent.Path) []*intent.Object {
 func (s *State) findRecords(clusters []intent.Path) []*intent.Object {
 	const stepsPerLookup = 16
 	records := make([]*intent.Object, len(clusters))
-	if len(clusters) < longList || len(clusters)*stepsPerLookup <= s.Len(intent.KindCluster) {
+	if len(clusters) < LongList || len(clusters)*stepsPerLookup <= s.Len(intent.KindCluster) {
 		for i, p := range clusters {
 			records[i] = s.Get(p)
 		}
@@ -174,14 +176,14 @@ func (s *State) findRecords(clusters []intent.Path) []*intent.Object {
 // Includes is like [intent.ClusterSelector.Includes] for a cluster in s, but avoids scanning a long list of
 // clusters.
 func (s *State) Includes(selector intent.ClusterSelector, cluster *intent.Object) bool {
-	if len(selector.Clusters) < longList {
+	if len(selector.Clusters) < LongList {
 		return selector.Includes(cluster)
 	}
-	return contains(s.SelectClusters(selector), cluster.Path)
+	return sorted.Contains(s.SelectClusters(selector), cluster.Path)
 }
 
 func (s *State) selectionOf(selector intent.ClusterSelector) *selection {
-	key := newSelectionKey(selector)
+	key := NewSelectionKey(selector)
 	cache := s.selections
 	s.trackSelection(selector)
 	cache.mu.Lock()
@@ -189,7 +191,7 @@ func (s *State) selectionOf(selector intent.ClusterSelector) *selection {
 	selected := cache.byKey[key]
 	if selected == nil {
 		if cache.byKey == nil || len(cache.byKey) >= maxSelections {
-			cache.byKey = map[selectionKey]*selection{}
+			cache.byKey = map[SelectionKey]*selection{}
 		}
 		selected = &selection{members: s.Untracked().findMembers(selector, key)}
 		cache.byKey[key] = selected
@@ -197,14 +199,14 @@ func (s *State) selectionOf(selector intent.ClusterSelector) *selection {
 	return selected
 }
 
-// longList is the minimum length at which a list of clusters is treated like a label selector.
-const longList = 16
+// LongList is the minimum length at which a list of clusters is treated like a label selector.
+const LongList = 16
 
 // trackSelection adds the clusters of a selector to the read set. The cache would hide these reads.
 func (s *State) trackSelection(selector intent.ClusterSelector) {
 	switch {
 	case s.reads == nil:
-	case len(selector.Clusters) >= longList || selector.SelectsByLabel():
+	case len(selector.Clusters) >= LongList || selector.SelectsByLabel():
 		s.reads.add(kindKey(intent.KindCluster))
 	default:
 		for _, ref := range selector.Clusters {
@@ -215,7 +217,7 @@ func (s *State) trackSelection(selector intent.ClusterSelector) {
 
 // findMembers returns the clusters matched by a selector that is not in the cache. The caller must hold the
 // cache's lock.
-func (s *State) findMembers(selector intent.ClusterSelector, key selectionKey) members {
+func (s *State) findMembers(selector intent.ClusterSelector, key SelectionKey) members {
 	earlier, ok := s.selections.earlier[key]
 	if !ok {
 		paths := s.findClusters(selector)
@@ -248,7 +250,7 @@ func (s *State) findClusters(selector intent.ClusterSelector) []intent.Path {
 // UniteClusters returns the union of lists, each of which must be in path order. It may return one of the
 // lists, so callers must not modify the result. Repeated occurrences of the same slice add little cost.
 func UniteClusters(lists ...[]intent.Path) []intent.Path {
-	if len(lists) > longList { // merging the lists one by one takes quadratic time
+	if len(lists) > LongList { // merging the lists one by one takes quadratic time
 		half := len(lists) / 2
 		return UniteClusters(UniteClusters(lists[:half]...), UniteClusters(lists[half:]...))
 	}
@@ -284,7 +286,7 @@ func mergeClusters(long, short []intent.Path) []intent.Path {
 }
 
 // HaveCommonCluster reports whether two lists in path order have a cluster in common.
-func HaveCommonCluster(a, b []intent.Path) bool { return firstCommon(a, b) != "" }
+func HaveCommonCluster(a, b []intent.Path) bool { return FirstCommon(a, b) != "" }
 
 // CommonClusters returns the clusters that two lists in path order have in common. It may return one
 // of the lists, so callers must not modify the result.
@@ -295,12 +297,12 @@ func CommonClusters(a, b []intent.Path) []intent.Path {
 	if slices.Equal(a, b) {
 		return a
 	}
-	return slices.DeleteFunc(slices.Clone(a), func(cluster intent.Path) bool { return !contains(b, cluster) })
+	return slices.DeleteFunc(slices.Clone(a), func(cluster intent.Path) bool { return !sorted.Contains(b, cluster) })
 }
 
-// firstCommon returns the first path that two sorted lists have in common, or
+// FirstCommon returns the first path that two sorted lists have in common, or
 // "".
-func firstCommon(a, b []intent.Path) intent.Path {
+func FirstCommon(a, b []intent.Path) intent.Path {
 	if len(b) < len(a) {
 		a, b = b, a
 	}

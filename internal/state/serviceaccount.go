@@ -27,13 +27,6 @@ func (a AppAccount) indexPrefix() string {
 	return a.App.Group.Project().Name() + ":" + a.Namespace + ":" + a.Name + "/"
 }
 
-// ServerAccount returns the service account of a service's pods.
-func (s *State) ServerAccount(service *intent.Object) AppAccount {
-	app := App{service.Path.Group(), service.ServiceSpec().App}
-	group := s.Get(app.Group).GroupSpec()
-	return AppAccount{App: app, Namespace: group.Namespace, Name: group.ServiceAccounts[app.Name]}
-}
-
 // ClientAccounts returns the service account of a client in each of its namespaces, or nil if the account is unknown.
 func (s *State) ClientAccounts(client *intent.Object) (accounts []AppAccount) {
 	app := App{intent.ClientGroup(client), client.ClientSpec().App}

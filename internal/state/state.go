@@ -114,8 +114,8 @@ func (s *State) Len(k intent.Kind) int {
 // Time returns the time of the last write.
 func (s *State) Time() time.Time { return s.at }
 
-// withoutCaches returns a copy of s without the caches that depend on intents.
-func (s *State) withoutCaches() *State {
+// WithoutCaches returns a copy of s without the caches that depend on intents.
+func (s *State) WithoutCaches() *State {
 	out := *s
 	out.staged = &stagedStates{}
 	out.derived = &sync.Map{}
@@ -145,8 +145,8 @@ func (s *State) Stored(p intent.Path) *intent.Object {
 	return s.storedOfKind(k, p)
 }
 
-// group is like Get for the path of a group, which it doesn't have to parse. Planning one service reads groups dozens of times.
-func (s *State) group(p intent.Path) *intent.Object { return s.storedOfKind(intent.KindGroup, p) }
+// Group is like Get for the path of a group, which it doesn't have to parse. Planning one service reads groups dozens of times.
+func (s *State) Group(p intent.Path) *intent.Object { return s.storedOfKind(intent.KindGroup, p) }
 
 func (s *State) storedOfKind(k intent.Kind, p intent.Path) *intent.Object {
 	o, _ := get(s.tree(k), p)
@@ -236,7 +236,7 @@ func (s *State) withIdentity(storeID string, format intent.Format) *State {
 	if storeID == s.storeID && format == s.format {
 		return s
 	}
-	next := s.withoutCaches()
+	next := s.WithoutCaches()
 	next.storeID = storeID
 	next.format = format
 	return next

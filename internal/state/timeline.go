@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
@@ -110,7 +111,7 @@ func (tx *Txn) applyFork(f *Fork) error {
 // is added to the [intent.Acceptance.ReadmittedDomains] of earlier acceptances of this timeline.
 func (s *State) Accept(cluster intent.Path, now time.Time, readmitted ...string) intent.Op {
 	agent := s.Agent(cluster)
-	readmitted = distinct(slices.Concat(s.Acceptance(cluster).ReadmittedDomains, readmitted))
+	readmitted = sorted.Unique(slices.Concat(s.Acceptance(cluster).ReadmittedDomains, readmitted))
 	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, At: now.UTC(), ReadmittedDomains: readmitted}
 	return intent.PutOp(intent.AgentPath(cluster), &agent)
 }

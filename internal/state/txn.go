@@ -31,7 +31,7 @@ func (s *State) Begin(at time.Time) *Txn {
 
 // begin starts a Txn that keeps the revision and produces no outcome.
 func begin(s *State, at time.Time) *Txn {
-	next := s.withoutCaches()
+	next := s.WithoutCaches()
 	next.at = later(NormalizeTime(at), s.at)
 	return &Txn{base: s, next: next, positions: map[intent.Path]int{}}
 }
@@ -47,14 +47,14 @@ func NormalizeTime(at time.Time) time.Time {
 	return at
 }
 
-// View returns a State that changes with each write of the Txn. It must not be used for [State.Conflicts], [State.ClientsOn],
-// [State.ClientsOfApp] or [State.WithHold], whose results are cached: use [Txn.Snapshot].
+// View returns a State that changes with each write of the Txn. It must not be used for [topology.Conflicts], [topology.ClientsOn],
+// [topology.ClientsOfApp] or [State.WithHold], whose results are cached: use [Txn.Snapshot].
 func (tx *Txn) View() *State { return tx.next }
 
 // Snapshot returns an immutable State with the changes so far. Its history doesn't contain them.
 func (tx *Txn) Snapshot() *State {
 	tx.copied = nil // further writes must copy the trees again
-	return tx.next.withoutCaches()
+	return tx.next.WithoutCaches()
 }
 
 // Put stores an object. The caller must not modify it afterwards.

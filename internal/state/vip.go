@@ -34,7 +34,7 @@ func (s *State) HostWithVIP(o *intent.Object) string {
 
 // NeedsVIP reports whether any object needs virtual addresses for a host.
 func (s *State) NeedsVIP(host string) bool {
-	return s.has(ByHost, host) || s.has(ByExternalServiceVIP, host)
+	return s.Has(ByHost, host) || s.Has(ByExternalServiceVIP, host)
 }
 
 // VIPRangeSize returns the number of addresses in the store's range.
@@ -115,7 +115,7 @@ func (tx *Txn) SetVIP(host string, vip v1.VIP) {
 
 // IsFreeVIP reports whether no host uses either address, and no rollout has reserved them.
 func (s *State) IsFreeVIP(vip v1.VIP) bool {
-	return !s.has(ByVIP, vip.V4.String()) && !s.has(ByVIP, vip.V6.String())
+	return !s.Has(ByVIP, vip.V4.String()) && !s.Has(ByVIP, vip.V6.String())
 }
 
 // FreeVIP returns the first free addresses starting from a hash of host. Two stores with the same hosts therefore assign

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -32,7 +33,7 @@ func findCallerChanges(old, next *state.State, changes []state.Change) *callerCh
 			switch o := st.Get(path); {
 			case o == nil:
 			case o.Kind() == intent.KindClient:
-				lists = append(lists, st.ClientClusters(o))
+				lists = append(lists, topology.ClientClusters(st, o))
 			case o.Kind() == intent.KindGroup:
 				lists = append(lists, plan.GroupClusters(st, o))
 			}
@@ -55,13 +56,13 @@ func (c *callerChanges) clustersOf(unit intent.Path) (clusters []intent.Path, ar
 			return nil, false
 		}
 		// One client's namespace can start a conflict with a VirtualService, which then applies to all callers.
-		hasConflict := func(o *intent.Object) bool { return len(st.Conflicts(o)) > 0 }
+		hasConflict := func(o *intent.Object) bool { return len(topology.Conflicts(st, o)) > 0 }
 		related, isComplete := plan.RelatedServices(st, service)
 		if !isComplete || slices.ContainsFunc(related, hasConflict) {
 			return nil, false
 		}
 		for _, o := range related { // a mirror's target is planned with all of its clients where it runs
-			lists = append(lists, st.ServerClusters(o))
+			lists = append(lists, topology.ServerClusters(st, o))
 		}
 	}
 	return state.UniteClusters(lists...), true

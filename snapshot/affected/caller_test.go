@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -130,7 +131,7 @@ func TestCallersOfServiceInConflictAreNotSkipped(t *testing.T) {
 	apply(fleettest.FormatDocument("Cluster", "name: c1, labels: {own: routes}", ""))
 
 	old, next, changes := m.MustChange(t, fleettest.RemoveOp(service+"/clients/till"))
-	if len(next.Conflicts(next.Get(service))) == 0 {
+	if len(topology.Conflicts(next, next.Get(service))) == 0 {
 		t.Fatal("the service has no conflict")
 	}
 	if clusters, areKnown := findCallerChanges(old, next, changes).clustersOf(service); areKnown {

@@ -2,6 +2,7 @@ package affected
 
 import (
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -12,7 +13,7 @@ func (f *finder) addShutOffServices(states ...*state.State) {
 		if !unit.ClosesNamespace() {
 			continue
 		}
-		for service := range st.ServicesInNamespace(unit.GroupSpec().Namespace) {
+		for service := range topology.ServicesInNamespace(st, unit.GroupSpec().Namespace) {
 			if plan.MayBeShutOff(st, service) {
 				f.add(service.Path)
 			}

@@ -6,8 +6,9 @@ import (
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -53,7 +54,7 @@ func ChangedClusters(
 		_, isByIntent := slices.BinarySearch(byIntents, unit.Path)
 		if path := unit.Path; path.Kind() == intent.KindIstioResource {
 			isByIntent = old.Get(path) != next.Get(path) || old.Get(path.Group()) != next.Get(path.Group())
-			isByIntent = isByIntent || len(old.Conflicts(unit))+len(next.Conflicts(unit)) > 0
+			isByIntent = isByIntent || len(topology.Conflicts(old, unit))+len(topology.Conflicts(next, unit)) > 0
 		}
 		var ofCallers []intent.Path
 		if isByIntent {

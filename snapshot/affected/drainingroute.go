@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // hasDrainingRoutes reports whether any of the states contains a draining route.
@@ -19,12 +20,12 @@ func (f *finder) addRetainedServices(st *state.State, unit *intent.Object) {
 	if !hasDrainingRoutes(st) {
 		return
 	}
-	drainingRoutes := st.DrainingRoutesWithHostOf(unit)
+	drainingRoutes := topology.DrainingRoutesWithHostOf(st, unit)
 	if unit.Kind() == intent.KindDrainingRoute {
 		drainingRoutes = append(drainingRoutes, unit.Path)
 	}
 	for _, route := range drainingRoutes {
-		f.addObjects(slices.Values(st.ServicesOfPods(st.Get(route).DrainingRouteSpec().Pods)))
+		f.addObjects(slices.Values(topology.ServicesOfPods(st, st.Get(route).DrainingRouteSpec().Pods)))
 	}
 }
 
@@ -44,11 +45,11 @@ func (f *finder) addDrainingRoutes(states ...*state.State) {
 	}
 	for _, st := range states {
 		for cluster := range servers {
-			f.add(slices.Collect(st.DrainingRoutesWithServer(cluster))...)
+			f.add(slices.Collect(topology.DrainingRoutesWithServer(st, cluster))...)
 		}
 		for _, unit := range units {
 			if o := st.Get(unit); o != nil && o.Kind() == intent.KindService {
-				for _, route := range st.DrainingRoutes(o) {
+				for _, route := range topology.DrainingRoutes(st, o) {
 					f.add(route.Path)
 				}
 			}

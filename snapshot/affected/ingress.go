@@ -8,9 +8,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
-// A sharedHost identifies the result of [state.State.ServicesOfHost].
+// A sharedHost identifies the result of [topology.ServicesOfHost].
 type sharedHost struct {
 	state *state.State
 	host  string
@@ -20,7 +21,7 @@ type sharedHost struct {
 // addServicesSharingHosts adds the services that serve other paths of a service's external hosts.
 func (f *finder) addServicesSharingHosts(st *state.State, service *intent.Object) {
 	for _, host := range st.ExternalHosts(service) {
-		services := st.ServicesOfHost(service, host)
+		services := topology.ServicesOfHost(st, service, host)
 		if len(services) < 2 {
 			continue
 		}
@@ -39,7 +40,7 @@ func (f *finder) addServicesSharingCertificate(old, next *state.State, unit inte
 	}
 	for _, st := range []*state.State{old, next} {
 		if o := st.Get(unit); o != nil && !f.listed[st][unit] {
-			for other := range st.ServicesWithCertificateOf(o) {
+			for other := range topology.ServicesWithCertificateOf(st, o) {
 				f.add(other.Path)
 				f.listed[st][other.Path] = true
 			}
@@ -65,7 +66,7 @@ type serverUse struct {
 	hosts        []string
 	certificates *v1.Certificates
 	clusters     []intent.Path
-	conflicts    []state.Conflict
+	conflicts    []topology.Conflict
 }
 
 // serverUseOf returns the service's serverUse, or the zero value if gateways do not terminate HTTPS for the
@@ -79,5 +80,5 @@ func serverUseOf(st *state.State, service intent.Path) serverUse {
 	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
 		return serverUse{}
 	}
-	return serverUse{st.ExternalHosts(o), spec.Certificates(), st.ServerClusters(o), st.Conflicts(o)}
+	return serverUse{st.ExternalHosts(o), spec.Certificates(), topology.ServerClusters(st, o), topology.Conflicts(st, o)}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // WithoutUnusedLabels returns a copy of changes without the updates of cluster records that affect no unit. Such an
@@ -48,7 +49,7 @@ func changesLabels(c state.Change) bool {
 
 // usesChangedLabels reports whether an intent in st can tell the two versions of a cluster record apart by their labels.
 func usesChangedLabels(st *state.State, c state.Change) bool {
-	for range st.SelectingDifferently(c) {
+	for range topology.SelectingDifferently(st, c) {
 		return true
 	}
 	return len(rescopedServices(st, c)) > 0
@@ -61,7 +62,7 @@ func rescopedServices(st *state.State, c state.Change) (services []intent.Path) 
 		oldValue, hadLabel := before[key]
 		newValue, hasLabel := after[key]
 		if hadLabel != hasLabel || oldValue != newValue {
-			services = slices.AppendSeq(services, st.ServicesScopedByLabel(key))
+			services = slices.AppendSeq(services, topology.ServicesScopedByLabel(st, key))
 		}
 	}
 	return services

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -43,7 +44,8 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.P
 				continue
 			}
 			isCompared[cluster] = true
-			if before, after := old.NamespaceOwner(namespace, cluster), next.NamespaceOwner(namespace, cluster); before != after {
+			before, after := topology.NamespaceOwner(old, namespace, cluster), topology.NamespaceOwner(next, namespace, cluster)
+			if before != after {
 				f.add(before, after)
 			}
 		}
@@ -56,7 +58,7 @@ const fewClusters = 16
 
 // sharesNamespace reports whether any group other than group uses namespace.
 func sharesNamespace(st *state.State, namespace string, group intent.Path) bool {
-	for other := range st.GroupsWithNamespace(namespace) {
+	for other := range topology.GroupsWithNamespace(st, namespace) {
 		if other.Path != group {
 			return true
 		}
@@ -68,13 +70,13 @@ func sharesNamespace(st *state.State, namespace string, group intent.Path) bool 
 func (f *finder) addSidecarGroupsOn(st *state.State, namespace string, clusters []intent.Path) {
 	if len(clusters) <= fewClusters {
 		for _, cluster := range clusters {
-			if g := st.SidecarScopeGroup(namespace, cluster); g != nil {
+			if g := topology.SidecarScopeGroup(st, namespace, cluster); g != nil {
 				f.units[g.Path] = true
 			}
 		}
 		return
 	}
-	for g := range st.SidecarScopeGroups(namespace) {
+	for g := range topology.SidecarScopeGroups(st, namespace) {
 		if !f.units[g.Path] && state.HaveCommonCluster(clusters, plan.GroupClusters(st, g)) {
 			f.units[g.Path] = true
 		}
@@ -91,17 +93,17 @@ func (f *finder) addSidecarGroups(states ...*state.State) {
 
 func (f *finder) addSidecarGroupsFor(st *state.State, unit *intent.Object) {
 	add := func(namespace string, clusters func() []intent.Path) {
-		if st.HasSidecarScope(namespace) { // avoids listing the clusters, since most namespaces have no Sidecar
+		if topology.HasSidecarScope(st, namespace) { // avoids listing the clusters, since most namespaces have no Sidecar
 			f.addSidecarGroupsOn(st, namespace, clusters())
 		}
 	}
 	switch spec := unit.Spec.(type) {
 	case *v1.ServiceSpec:
 		// The service's pods may call each other.
-		add(st.Namespace(unit.Path), func() []intent.Path { return st.ClustersOfApp(unit.Path.Group(), spec.App) })
+		add(st.Namespace(unit.Path), func() []intent.Path { return topology.ClustersOfApp(st, unit.Path.Group(), spec.App) })
 		for client := range st.List(intent.KindClient, unit.Path) {
 			for _, namespace := range st.ClientNamespaces(client) {
-				add(namespace, func() []intent.Path { return st.ClientClusters(client) })
+				add(namespace, func() []intent.Path { return topology.ClientClusters(st, client) })
 			}
 		}
 	case *v1.ExternalServiceSpec:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -13,18 +14,18 @@ import (
 // changed. That cluster may be unrelated to the services, because a pattern must exclude every unrelated
 // cluster that it would match.
 func servicesWithChangedPatterns(old, next *state.State, changes []state.Change) (services []intent.Path) {
-	if !slices.ContainsFunc(changes, state.Change.MayChangePatterns) {
+	if !slices.ContainsFunc(changes, topology.MayChangePatterns) {
 		return nil
 	}
-	before, wasLimited := old.GatewayDomains()
-	if after, isLimited := next.GatewayDomains(); wasLimited != isLimited || !reflect.DeepEqual(before, after) {
+	before, wasLimited := topology.GatewayDomains(old)
+	if after, isLimited := topology.GatewayDomains(next); wasLimited != isLimited || !reflect.DeepEqual(before, after) {
 		for o := range next.List(intent.KindService, "") {
 			if plan.AdmitsAnyIdentity(o) {
 				services = append(services, o.Path)
 			}
 		}
 	}
-	for client := range next.ClientsPlacedByLabel() {
+	for client := range topology.ClientsPlacedByLabel(next) {
 		previous := old.Get(client.Path) // The service of a new client is affected anyway.
 		if previous != nil && !reflect.DeepEqual(plan.ClientDomains(old, previous).Patterns, plan.ClientDomains(next, client).Patterns) {
 			services = append(services, client.Path.Service())

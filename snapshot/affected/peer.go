@@ -6,8 +6,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -38,7 +39,7 @@ func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown
 		return nil, false
 	case *intent.GroupSpec:
 		// A Sidecar lists the hosts of the services that its workloads call.
-		if p.states[0].HasSidecarScope(spec.Namespace) || p.states[1].HasSidecarScope(spec.Namespace) {
+		if topology.HasSidecarScope(p.states[0], spec.Namespace) || topology.HasSidecarScope(p.states[1], spec.Namespace) {
 			p.findCallers.Do(func() { p.callers, p.areCallersKnown = p.peersOfServices(true, p.units...) })
 			return p.callers, p.areCallersKnown
 		}
@@ -105,7 +106,7 @@ func (p *peerFinder) directPeersOf(key directKey) directPeers {
 // an app that runs nowhere, and every caller reports a split destination without an instance.
 func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 	old, next := p.states[0], p.states[1]
-	before, after := old.ServerClusters(service), next.ServerClusters(service)
+	before, after := topology.ServerClusters(old, service), topology.ServerClusters(next, service)
 	if (len(before) == 0) != (len(after) == 0) {
 		return true
 	}
@@ -125,14 +126,14 @@ func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 func (p *peerFinder) listPeers(st *state.State, service *intent.Object, wantsCallersOnly bool) (lists [][]intent.Path) {
 	clients := slices.Collect(st.List(intent.KindClient, service.Path))
 	startsOrStops := func(client *intent.Object) bool { // all servers report a client that runs nowhere, regardless of scope
-		return (len(p.states[0].ClientClusters(client)) == 0) != (len(p.states[1].ClientClusters(client)) == 0)
+		return (len(topology.ClientClusters(p.states[0], client)) == 0) != (len(topology.ClientClusters(p.states[1], client)) == 0)
 	}
 	if !wantsCallersOnly && (slices.Contains(p.patterns, service.Path) || slices.ContainsFunc(clients, startsOrStops)) {
-		lists = append(lists, st.ServerClusters(service))
+		lists = append(lists, topology.ServerClusters(st, service))
 	}
-	visibility := st.Visibility(service)
+	visibility := topology.VisibilityOf(st, service)
 	hasZone := false
-	for _, o := range st.DrainingRoutes(service) {
+	for _, o := range topology.DrainingRoutes(st, service) {
 		if r := o.DrainingRouteSpec(); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {
 			lists = append(lists, r.Servers)
 		}
@@ -152,8 +153,8 @@ func (p *peerFinder) listPeers(st *state.State, service *intent.Object, wantsCal
 		return lists
 	}
 	for _, host := range st.ExternalHosts(service) {
-		for other := range st.ServicesWithExternalHost(host) {
-			lists = append(lists, st.ServerClusters(other)) // they may publish the name in the same zone
+		for other := range topology.ServicesWithExternalHost(st, host) {
+			lists = append(lists, topology.ServerClusters(st, other)) // they may publish the name in the same zone
 		}
 	}
 	return lists

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // addAppsSharingAccounts adds the units of each app whose service account another app starts or stops sharing.
@@ -48,7 +49,7 @@ func UnitsSharingAccounts(next *state.State, changes []state.Change) []intent.Pa
 			if !mayChangeIdentities(c) {
 				continue
 			}
-			for o := range next.SelectingCluster(c.Path) {
+			for o := range topology.SelectingCluster(next, c.Path) {
 				declarers[o.Path] = true
 			}
 		}
@@ -67,7 +68,7 @@ func UnitsSharingAccounts(next *state.State, changes []state.Change) []intent.Pa
 
 	units := unitsOfApps(next, apps)
 	for namespace := range namespaces { // a client can use its group's account there without declaring it
-		for client := range next.ClientsListing(namespace) {
+		for client := range topology.ClientsListing(next, namespace) {
 			units = append(units, client.Service())
 		}
 	}
@@ -113,7 +114,7 @@ func placementsByAccount(st *state.State, p intent.Path) map[state.AppAccount]in
 	placements := map[state.AppAccount]intent.ClusterSelector{}
 	for _, o := range objects {
 		for _, account := range st.DeclaredAccounts(o) {
-			placements[account] = st.Placement(account.App.Group, account.App.Name)
+			placements[account] = topology.Placement(st, account.App.Group, account.App.Name)
 		}
 	}
 	return placements

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -61,8 +62,8 @@ type recordWrite struct {
 func (w *recordWrite) keepsCallers(path intent.Path) bool {
 	service := w.next.Get(path)
 	for _, st := range []*state.State{w.old, w.next} {
-		isSpecial := len(st.Conflicts(service)) > 0 || len(st.DrainingRoutes(service)) > 0
-		if isSpecial || state.HaveCommonCluster(st.ServerClusters(service), w.clusters) {
+		isSpecial := len(topology.Conflicts(st, service)) > 0 || len(topology.DrainingRoutes(st, service)) > 0
+		if isSpecial || state.HaveCommonCluster(topology.ServerClusters(st, service), w.clusters) {
 			return false
 		}
 	}
@@ -77,14 +78,15 @@ func (w *recordWrite) keepsCallers(path intent.Path) bool {
 // keepsClient is [recordWrite.keepsCallers] for one client.
 func (w *recordWrite) keepsClient(service, client *intent.Object) bool {
 	for _, st := range []*state.State{w.old, w.next} {
-		placement := st.ClientClusters(client)
+		placement := topology.ClientClusters(st, client)
 		written := state.CommonClusters(placement, w.clusters)
 		if len(written) > 0 && len(written) == len(placement) { // all servers report a client that runs nowhere
 			return false
 		}
 		for _, caller := range written {
 			// All of these servers have the same remote callers.
-			if servers := st.Visibility(service).ServersFor(caller); len(servers) > 0 && !w.hasStandIn(service, client, servers) {
+			servers := topology.VisibilityOf(st, service).ServersFor(caller)
+			if len(servers) > 0 && !w.hasStandIn(service, client, servers) {
 				return false
 			}
 		}
@@ -99,7 +101,7 @@ func (w *recordWrite) hasStandIn(service, client *intent.Object, servers []inten
 	if !reflect.DeepEqual(c.DomainsAt(w.old, servers[0]), c.DomainsAt(w.next, servers[0])) {
 		return false
 	}
-	for _, caller := range w.next.Visibility(service).RemoteCallersOf(client, servers[0]) {
+	for _, caller := range topology.VisibilityOf(w.next, service).RemoteCallersOf(client, servers[0]) {
 		_, isWritten := slices.BinarySearch(w.clusters, caller)
 		_, isServer := slices.BinarySearch(servers, caller)
 		if !isWritten && !isServer {

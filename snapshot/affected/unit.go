@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -118,8 +119,8 @@ func (f *finder) addChanges(old, next *state.State, changes []state.Change) {
 		}
 	}
 	if len(relabeled) > 0 { // one pass over all selectors
-		f.addChoosers(old.SelectingDifferently(relabeled...))
-		f.addChoosers(next.SelectingDifferently(relabeled...))
+		f.addChoosers(topology.SelectingDifferently(old, relabeled...))
+		f.addChoosers(topology.SelectingDifferently(next, relabeled...))
 	}
 	f.add(servicesWithChangedPatterns(old, next, changes)...)
 	if f.includesCallers { // a shared account affects only the policies on a service's own clusters
@@ -190,9 +191,9 @@ func (f *finder) foundIn(states []*state.State) iter.Seq2[*state.State, *intent.
 // addCluster adds the units that depend on a cluster record, except for those that select the cluster by label.
 func (f *finder) addCluster(old, next *state.State, c state.Change) {
 	isReplaced := c.Old != nil && c.New != nil
-	if c.ChangesShutOut() || (!isReplaced && next.IsChosenByName(c.Path)) {
-		f.addChoosers(old.SelectingCluster(c.Path))
-		f.addChoosers(next.SelectingCluster(c.Path))
+	if c.ChangesShutOut() || (!isReplaced && topology.IsChosenByName(next, c.Path)) {
+		f.addChoosers(topology.SelectingCluster(old, c.Path))
+		f.addChoosers(topology.SelectingCluster(next, c.Path))
 	}
 	if isReplaced {
 		if !changesOnlyMetadata(c) {
@@ -311,23 +312,23 @@ func unitsByApp(st *state.State, group intent.Path) map[string][]intent.Path {
 
 // addDirectDependents adds the units whose plans read unit.
 func (f *finder) addDirectDependents(st *state.State, unit *intent.Object) {
-	for _, c := range st.Conflicts(unit) { // the conflict may cause either unit to be omitted
+	for _, c := range topology.Conflicts(st, unit) { // the conflict may cause either unit to be omitted
 		f.add(c.Other)
 	}
 	f.addRetainedServices(st, unit)
 
 	switch unit.Kind() {
 	case intent.KindService:
-		f.addObjects(st.ServicesWithSameName(unit))
-		f.addObjects(st.ServicesWithCommonPods(unit)) // their policies include each other's clients
+		f.addObjects(topology.ServicesWithSameName(st, unit))
+		f.addObjects(topology.ServicesWithCommonPods(st, unit)) // their policies include each other's clients
 		f.addServicesSharingHosts(st, unit)
-		for rule := range st.MirroredBy(unit.Path) { // the route depends on whether its callers can reach the mirror
+		for rule := range topology.MirroredBy(st, unit.Path) { // the route depends on whether its callers can reach the mirror
 			f.add(rule.Service())
 		}
 	case intent.KindExternalService:
-		f.addObjects(st.ExternalServicesWithSameHost(unit))
+		f.addObjects(topology.ExternalServicesWithSameHost(st, unit))
 	case intent.KindIstioResource:
-		f.add(st.ServicesRoutedBy(unit)...) // the IstioResource overrides their own routes
+		f.add(topology.ServicesRoutedBy(st, unit)...) // the IstioResource overrides their own routes
 	}
 }
 
@@ -371,6 +372,6 @@ func (f *finder) addCompetingResults(states ...*state.State) {
 		return
 	}
 	for st, o := range f.foundIn(states) {
-		f.add(slices.Collect(st.ResultsCompetingWith(o))...)
+		f.add(slices.Collect(topology.ResultsCompetingWith(st, o))...)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -27,7 +28,7 @@ type Issuer struct {
 // Terms returns the current terms for the agents in snap's cluster.
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	st := i.Store.State()
-	stolen, quarantinedAt := st.StolenDomains()
+	stolen, quarantinedAt := topology.StolenDomains(st)
 	authority := st.Get(intent.AgentCAPath)
 	minRevision := max(st.Timeline().Start, quarantinedAt)
 	if authority != nil { // the agent's report must show that it has accepted this CA

@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -58,7 +59,7 @@ func TestCampusesSharePolicies(t *testing.T) {
 	st := store.State()
 	service := st.Get("/v2/projects/team-0/groups/prod/services/cell-1")
 
-	if got := plan.ClassesOf(st, service, plan.AccessPart).Partition(st, st.ServerClusters(service)); len(got) != 2 {
+	if got := plan.ClassesOf(st, service, plan.AccessPart).Partition(st, topology.ServerClusters(st, service)); len(got) != 2 {
 		t.Errorf("got the classes %v, want 2", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -37,7 +38,7 @@ func TestEffects(t *testing.T) {
 		}
 		var got []string
 		for _, e := range effects {
-			line := store.State().DescribeClusters(e.Clusters) + ":"
+			line := topology.DescribeClusters(store.State(), e.Clusters) + ":"
 			for _, c := range e.Objects {
 				line += " " + RefOf(c).Kind
 			}
@@ -56,7 +57,7 @@ func TestEqualClustersShareOneOutput(t *testing.T) {
 	st := fleettest.Shops(t, fleettest.Chain{Shops: 5}).State()
 	d, unit := New(st, st, nil), st.Get(fleettest.ChainService("local-0"))
 	outputs := map[*Output]bool{}
-	for _, cluster := range st.RecordsOf(st.ServerClusters(unit)) {
+	for _, cluster := range st.RecordsOf(topology.ServerClusters(st, unit)) {
 		outputs[d.Classifier(st, unit, plan.AllParts).ClassOf(cluster).Output()] = true
 	}
 	if len(outputs) != 1 {

@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -107,7 +108,7 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 		if d.New.Get(first) == nil {
 			st = d.Old
 		}
-		e.diff.Cluster = st.NameClusters(&p.ClusterGroups, e.clusters)[0]
+		e.diff.Cluster = topology.NameClusters(st, &p.ClusterGroups, e.clusters)[0]
 		p.Clusters = append(p.Clusters, e.diff)
 	}
 	return p, nil

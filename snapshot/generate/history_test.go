@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // TestHistories brings three stores to the same set of documents: the first through random writes and
@@ -63,7 +64,7 @@ func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleette
 // needsCleanup reports whether writing a cluster record has left behind intents that a new store would reject.
 func needsCleanup(st *state.State) bool {
 	for _, o := range objectsOf(st) {
-		if len(st.Conflicts(o))+len(st.MissingClusters(o)) > 0 {
+		if len(topology.Conflicts(st, o))+len(topology.MissingClusters(st, o)) > 0 {
 			return true
 		}
 	}

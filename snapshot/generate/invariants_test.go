@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -60,7 +61,7 @@ type remoteGateway struct {
 func newGeneratedFleet(st *state.State) *generatedFleet {
 	f := &generatedFleet{state: st, objects: map[intent.Path][]resource.Config{}, services: map[intent.Path][]string{}, gateways: map[string]remoteGateway{}}
 	for in := range st.List(intent.KindService, "") {
-		for _, cluster := range st.ServerClusters(in) {
+		for _, cluster := range topology.ServerClusters(st, in) {
 			domain := st.Get(cluster).ClusterSpec().ClusterDomain
 			name := in.ServiceSpec().ServiceName + "." + st.Namespace(in.Path) + ".svc." + domain
 			f.services[cluster] = append(f.services[cluster], name)

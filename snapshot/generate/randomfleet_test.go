@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -112,7 +113,7 @@ func checkDeletedService(t *testing.T, d *fleettest.FleetBuilder) int {
 	t.Helper()
 	st := d.Store.State()
 	for in := range st.List(intent.KindService, "") {
-		if len(st.IntentsOfService(in)) == 1 || st.ListsAddresses(in) {
+		if len(topology.IntentsOfService(st, in)) == 1 || topology.ListsAddresses(st, in) {
 			continue
 		}
 		after, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: []intent.Op{fleettest.RemoveOp(in.Path)}})

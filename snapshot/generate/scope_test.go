@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -26,7 +27,7 @@ func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 			endpoints = append(endpoints, instance.Entries[0].Endpoints...)
 		}
 		for _, e := range endpoints {
-			if !f.state.Visibility(in).CanReach(cluster.Path, e.Cluster) {
+			if !topology.VisibilityOf(f.state, in).CanReach(cluster.Path, e.Cluster) {
 				t.Errorf("%s leads from %s to %s, which is out of scope", path, cluster.Path, e.Cluster)
 			}
 		}
@@ -40,15 +41,15 @@ func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 // ingress gateway in another cluster.
 func hasRemoteCaller(st *state.State, service *intent.Object, server intent.Path) bool {
 	var callers []intent.Path
-	for _, in := range st.IntentsOfService(service) {
+	for _, in := range topology.IntentsOfService(st, service) {
 		if in.ServiceSpec().IsExposed() {
-			callers = append(callers, st.ServerClusters(in)...)
+			callers = append(callers, topology.ServerClusters(st, in)...)
 		}
 		for client := range st.List(intent.KindClient, in.Path) {
-			callers = append(callers, st.ClientClusters(client)...)
+			callers = append(callers, topology.ClientClusters(st, client)...)
 		}
 	}
-	return slices.ContainsFunc(callers, func(c intent.Path) bool { return c != server && st.Visibility(service).CanReach(c, server) })
+	return slices.ContainsFunc(callers, func(c intent.Path) bool { return c != server && topology.VisibilityOf(st, service).CanReach(c, server) })
 }
 
 // TestShopsAreAlike checks that a shop's objects don't depend on its gateway, its region, or the other shops.

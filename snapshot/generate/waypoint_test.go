@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
@@ -48,7 +49,7 @@ func TestLeftOutServiceHasNoWaypoint(t *testing.T) {
 
 	st := m.State()
 	service, cluster := st.Get(fleettest.ServicePath(1, 0)), st.Get(fleettest.ClusterPath(0))
-	if plan.WaypointOf(st, service, cluster) == "" || !st.IsLeftOut(service, state.ServicePart, cluster.Path) {
+	if plan.WaypointOf(st, service, cluster) == "" || !topology.IsLeftOut(st, service, topology.ServicePart, cluster.Path) {
 		t.Fatal("the second service must need a waypoint and be left out")
 	}
 	checkFleet(t, st)
@@ -101,7 +102,7 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 		t.Errorf("%s uses the waypoints %v, and has %v", cluster.Path, used, existing)
 	}
 	for in := range f.state.List(intent.KindService, "") {
-		if slices.Contains(f.state.ServerClusters(in), cluster.Path) && plan.ServedPlane(f.state, in, cluster) == v1.Ambient {
+		if slices.Contains(topology.ServerClusters(f.state, in), cluster.Path) && plan.ServedPlane(f.state, in, cluster) == v1.Ambient {
 			checkZtunnelPolicies(t, f.state, in, cluster)
 		}
 	}

@@ -6,8 +6,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Access describes who may call a service's pods, according to one service intent.
@@ -130,7 +131,7 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 		a.Policies = slices.Concat(clientPolicies(p, out), ingressPolicies(p, x, out), gatewayFilterPolicies(p, x, out))
 	}
 	a.Policies = append(a.Policies, quarantinePolicies(p)...)
-	if len(p.spec.JWT) > 0 && p.isLeftOut(state.JWTPart) {
+	if len(p.spec.JWT) > 0 && p.isLeftOut(topology.JWTPart) {
 		dropTokenAccess(a.Policies)
 	}
 	return a
@@ -144,7 +145,7 @@ func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.int
 //
 //   - open: there are no policies, except for those from [openPolicies].
 //   - clients: each declared client may make the calls that its ALLOW rules match, or all calls (see
-//     [state.State.RestrictsClient]).
+//     [topology.RestrictsClient]).
 //   - audit: the clients' policies are dry runs; see [auditPolicies].
 //
 // A client may never make calls that match its DENY rules.
@@ -159,7 +160,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 	}
 
 	hasAllow := false
-	hasPlaintextClient := p.state.HasPlaintextClient(p.intent.Path)
+	hasPlaintextClient := topology.HasPlaintextClient(p.state, p.intent.Path)
 	for _, c := range p.clients {
 		callers := clientCallers(p, &c, out)
 		add := func(action v1.Action, scopes []Scope, origins []ClientRule) {
@@ -188,7 +189,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 		allow, deny := c.SplitByAction()
 		scopes := []Scope{{}} // by default, the client may make any call that is not denied
 		origins := deny
-		if p.state.RestrictsClient(p.state.Get(c.Path)) {
+		if topology.RestrictsClient(p.state, p.state.Get(c.Path)) {
 			scopes = mergedScopes(p.spec, allow, out)
 			origins = allow
 		}
@@ -224,8 +225,8 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 				v1.TLSIstioMutual, c.Spec.App)
 		}
 		return Callers{}
-	case p.state.IsOutsideClient(p.state.Get(c.Path)):
-	case p.state.HasPlacement(intent.ClientGroup(p.state.Get(c.Path)), c.Spec.App):
+	case topology.IsOutsideClient(p.state, p.state.Get(c.Path)):
+	case topology.HasPlacement(p.state, intent.ClientGroup(p.state.Get(c.Path)), c.Spec.App):
 		// Its clusters may be quarantined, which is not a fault of the service.
 	case c.ServiceAccount != "": // Clients without a service account only get a warning, because EMCO's orchestrator may omit their apps.
 		out.problem(warning.AppNotPlaced, c.Path,

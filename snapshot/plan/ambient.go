@@ -9,6 +9,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // FirstAmbientRelease is the first Istio minor release (1.x) that has the features that ambient mode needs.
@@ -39,7 +40,7 @@ func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
 	switch spec := unit.Spec.(type) {
 	case *intent.GroupSpec:
 		for i := range spec.Placements {
-			if state.PlacementPlane(spec, i, cluster).HasZtunnel() && st.Includes(spec.Placements[i].ClusterSelector(), cluster) {
+			if topology.PlacementPlane(spec, i, cluster).HasZtunnel() && st.Includes(spec.Placements[i].ClusterSelector(), cluster) {
 				return true
 			}
 		}
@@ -94,7 +95,7 @@ func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 
 // ClientPlane returns the data plane of a client's app on a cluster.
 func ClientPlane(st *state.State, client, cluster *intent.Object) v1.DataPlane {
-	return st.DataPlane(intent.ClientGroup(client), client.ClientSpec().App, cluster)
+	return topology.DataPlane(st, intent.ClientGroup(client), client.ClientSpec().App, cluster)
 }
 
 // ServedPlane returns the data plane that a service is configured for on one of its clusters. Pods with
@@ -105,7 +106,7 @@ func ServedPlane(st *state.State, svc, cluster *intent.Object) v1.DataPlane {
 	if !st.MayUseAmbient() || !spec.HasSidecar() {
 		return v1.Sidecar
 	}
-	plane := st.DataPlane(svc.Path.Group(), spec.App, cluster)
+	plane := topology.DataPlane(st, svc.Path.Group(), spec.App, cluster)
 	if !plane.HasZtunnel() && HasAmbientClient(st, svc, cluster) {
 		return v1.Mixed
 	}
@@ -115,8 +116,8 @@ func ServedPlane(st *state.State, svc, cluster *intent.Object) v1.DataPlane {
 // HasAmbientClient reports whether any client of svc, or of another intent for the same service, has ambient
 // pods on cluster.
 func HasAmbientClient(st *state.State, svc, cluster *intent.Object) bool {
-	for _, in := range st.IntentsOfService(svc) {
-		for _, c := range st.ClientsOn(in.Path, cluster) {
+	for _, in := range topology.IntentsOfService(st, svc) {
+		for _, c := range topology.ClientsOn(st, in.Path, cluster) {
 			if ClientPlane(st, c, cluster).HasZtunnel() {
 				return true
 			}
@@ -164,13 +165,13 @@ func planAmbient(p *service, out *report) {
 // runs only on other clusters. It returns "" for all other calls.
 func RemoteCallRejection(st *state.State, svc, cluster *intent.Object, clientPlane v1.DataPlane) string {
 	spec := svc.ServiceSpec()
-	servers := st.Visibility(svc).ServersFor(cluster.Path)
+	servers := topology.VisibilityOf(st, svc).ServersFor(cluster.Path)
 	_, isLocal := slices.BinarySearch(servers, cluster.Path)
 	if isLocal || len(servers) == 0 || !spec.HasSidecar() {
 		return ""
 	}
 	hasSidecars := func(server intent.Path) bool {
-		return st.DataPlane(svc.Path.Group(), spec.App, st.Get(server)).HasSidecars()
+		return topology.DataPlane(st, svc.Path.Group(), spec.App, st.Get(server)).HasSidecars()
 	}
 	if !clientPlane.HasZtunnel() && slices.ContainsFunc(servers, hasSidecars) {
 		return ""
@@ -196,7 +197,7 @@ func ambientRejections(st *state.State, path intent.Path) (clusters []intent.Pat
 		return nil
 	}
 	if caller.Kind() == intent.KindExternalService {
-		for _, cluster := range st.RecordsOf(st.ExternalServiceClusters(caller)) {
+		for _, cluster := range st.RecordsOf(topology.ExternalServiceClusters(st, caller)) {
 			if ExternalCallRejection(st, caller, cluster) != "" {
 				clusters = append(clusters, cluster.Path)
 			}
@@ -204,7 +205,7 @@ func ambientRejections(st *state.State, path intent.Path) (clusters []intent.Pat
 		return clusters
 	}
 	svc := st.Get(path.Service())
-	for _, cluster := range st.RecordsOf(st.ClientClusters(caller)) {
+	for _, cluster := range st.RecordsOf(topology.ClientClusters(st, caller)) {
 		if RemoteCallRejection(st, svc, cluster, ClientPlane(st, caller, cluster)) != "" {
 			clusters = append(clusters, cluster.Path)
 		}

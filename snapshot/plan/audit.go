@@ -6,7 +6,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // auditPolicies returns the policies for an audited service. They are dry-run versions of the policies that the
@@ -26,7 +27,7 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 	}
 
 	isNonHTTP := func(port outsidePort) bool { return !port.isHTTP }
-	if p.state.ListsAddresses(p.intent) && slices.ContainsFunc(outsidePorts(p.state, p.intent), isNonHTTP) {
+	if topology.ListsAddresses(p.state, p.intent) && slices.ContainsFunc(outsidePorts(p.state, p.intent), isNonHTTP) {
 		out.problem(warning.AuditIncomplete, p.intent.Path,
 			"the addresses of callers outside the mesh are not audited on non-HTTP ports, because the pods can't see them: compare the clients' cidrs with the ingress gateway's access log")
 	}

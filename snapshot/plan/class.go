@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A ClusterClass holds every property of a cluster that a unit's objects and problems depend on. Clusters with
@@ -109,7 +110,7 @@ const maxRelated = 64
 func ClassesOf(st *state.State, unit *intent.Object, parts Parts) ClassFunc {
 	switch spec := unit.Spec.(type) {
 	case *intent.IstioResourceSpec:
-		if !spec.Clusters.IsSingle() && len(st.Conflicts(unit)) == 0 {
+		if !spec.Clusters.IsSingle() && len(topology.Conflicts(st, unit)) == 0 {
 			return istioResourceClasses(st, spec)
 		}
 	case *v1.ExternalServiceSpec:
@@ -128,13 +129,13 @@ func ClassesOf(st *state.State, unit *intent.Object, parts Parts) ClassFunc {
 // read, so callers should reuse it.
 func ClusterClasses(st *state.State) ClassFunc {
 	var byLabels sync.Map // the results of selectorsOf
-	selectedKeys := sync.OnceValue(st.SelectedLabelKeys)
+	selectedKeys := sync.OnceValue(func() map[string]bool { return topology.SelectedLabelKeys(st) })
 	return func(cluster *intent.Object) ClusterClass {
-		for range st.GeneratorResults(cluster.Path) {
+		for range topology.GeneratorResults(st, cluster.Path) {
 			return OwnClass(cluster)
 		}
 		t := newClassKey(make(classKey, 0, 512), cluster).addGateways(cluster)
-		if st.IsChosenByName(cluster.Path) || cluster.IsShutOut() { // its labels alone don't determine what selects it
+		if topology.IsChosenByName(st, cluster.Path) || cluster.IsShutOut() { // its labels alone don't determine what selects it
 			return append(t, selectorsOf(st, cluster)...).class()
 		}
 		labels := classKey(nil).addText(cluster.Path.Segment(2))
@@ -153,7 +154,7 @@ func ClusterClasses(st *state.State) ClassFunc {
 
 // selectorsOf returns a hash of the groups, placements and IstioResources that select cluster.
 func selectorsOf(st *state.State, cluster *intent.Object) (t classKey) {
-	for o := range st.SelectingCluster(cluster.Path) {
+	for o := range topology.SelectingCluster(st, cluster.Path) {
 		t = t.addText(string(o.Path))
 		if group, ok := o.Spec.(*intent.GroupSpec); ok {
 			for _, p := range group.Placements {
@@ -180,21 +181,21 @@ func groupClasses(st *state.State, group *intent.Object) ClassFunc {
 	if !slices.ContainsFunc(group.GroupSpec().Placements, func(p intent.Placement) bool { return !p.ClusterSelector().IsSingle() }) {
 		return OwnClass
 	}
-	if st.HasSidecarScope(namespace) || st.MayUseAmbient() { // Sidecars and waypoints depend on other units
+	if topology.HasSidecarScope(st, namespace) || st.MayUseAmbient() { // Sidecars and waypoints depend on other units
 		classOf := sharedClusterClasses(st)
 		return func(cluster *intent.Object) ClusterClass {
 			if ValidateAmbient(st, group, cluster) != nil { // the error message contains the cluster's name
 				return OwnClass(cluster)
 			}
 			v := classOf(cluster)
-			if v.IsShared() && st.HasSidecarScope(namespace) {
+			if v.IsShared() && topology.HasSidecarScope(st, namespace) {
 				v.key += scopeValues(st, cluster)
 			}
 			return v
 		}
 	}
 	var placements placementList
-	for other := range st.GroupsWithNamespace(namespace) {
+	for other := range topology.GroupsWithNamespace(st, namespace) {
 		placements.add(GroupClusters(st, other))
 		if len(placements) > maxRelated {
 			return OwnClass
@@ -211,7 +212,7 @@ func scopeValues(st *state.State, cluster *intent.Object) string {
 	spec := cluster.ClusterSpec()
 	t := classKey(nil).addText(spec.Region).addText(spec.Zone)
 	for _, key := range slices.Sorted(maps.Keys(cluster.Metadata.Labels)) {
-		for range st.ServicesScopedByLabel(key) {
+		for range topology.ServicesScopedByLabel(st, key) {
 			t = t.addText(key).addText(cluster.Metadata.Labels[key])
 			break
 		}
@@ -220,14 +221,14 @@ func scopeValues(st *state.State, cluster *intent.Object) string {
 }
 
 func externalServiceClasses(st *state.State, external *intent.Object) ClassFunc {
-	if len(st.ExternalServiceClusters(external)) < 2 {
+	if len(topology.ExternalServiceClusters(st, external)) < 2 {
 		return OwnClass
 	}
 	var placements placementList
 	hasGateway := false
-	for other := range st.ExternalServicesWithSameHost(external) {
+	for other := range topology.ExternalServicesWithSameHost(st, external) {
 		placements.addConflicts(st, other)
-		placements.add(st.ExternalServiceClusters(other))
+		placements.add(topology.ExternalServiceClusters(st, other))
 		if len(placements) > maxRelated {
 			return OwnClass
 		}
@@ -260,9 +261,9 @@ func (s relatedService) isSame(other relatedService) bool {
 }
 
 func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) ClassFunc {
-	clusters := len(st.ServerClusters(svc)) // the size of the largest placement
+	clusters := len(topology.ServerClusters(st, svc)) // the size of the largest placement
 	for client := range st.List(intent.KindClient, svc.Path) {
-		clusters = max(clusters, len(st.ClientClusters(client)))
+		clusters = max(clusters, len(topology.ClientClusters(st, client)))
 	}
 	if clusters < 2 {
 		return OwnClass
@@ -279,17 +280,21 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 	var selectors []intent.ClusterSelector // parallel to apps
 	hasAmbientApp := false
 	addApp := func(group intent.Path, app string) {
-		selector := st.Placement(group, app)
+		selector := topology.Placement(st, group, app)
 		clusters := st.SelectClusters(selector)
 		placements.add(clusters)
 		if apps.add(clusters); len(apps) > len(selectors) {
 			selectors = append(selectors, selector)
 		}
-		hasAmbientApp = hasAmbientApp || st.DataPlane(group, app, &intent.Object{Spec: &v1.ClusterSpec{}}).HasZtunnel()
+		hasAmbientApp = hasAmbientApp || topology.DataPlane(st, group, app, &intent.Object{Spec: &v1.ClusterSpec{}}).HasZtunnel()
 	}
 	for _, in := range related {
 		spec := in.ServiceSpec()
-		s := relatedService{servers: st.ServerClusters(in), scope: st.Visibility(in).Scope(), isExposed: spec.IsExposed()}
+		s := relatedService{
+			servers:   topology.ServerClusters(st, in),
+			scope:     topology.VisibilityOf(st, in).Scope(),
+			isExposed: spec.IsExposed(),
+		}
 		hasPeers := s.scope != v1.ScopeDefault && s.scope != v1.ScopeCluster
 		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the service's other clusters
 		s.isUnique = !isComplete || (hasPeers && listsPeers)
@@ -297,12 +302,12 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 		for client := range st.List(intent.KindClient, in.Path) {
 			addApp(intent.ClientGroup(client), client.ClientSpec().App)
 		}
-		for o := range st.VirtualServicesOf(in) {
+		for o := range topology.VirtualServicesOf(st, in) {
 			placements.add(UnitClusters(st, o))
 			placements.addConflicts(st, o)
 		}
 		placements.addConflicts(st, in)
-		for _, o := range st.DrainingRoutes(in) {
+		for _, o := range topology.DrainingRoutes(st, in) {
 			placements.add(o.DrainingRouteSpec().Servers)
 			placements.add(o.DrainingRouteSpec().Callers)
 		}
@@ -381,7 +386,7 @@ func isSameSlice(a, b []intent.Path) bool {
 
 // addConflicts adds the clusters on which an intent has conflicts.
 func (l *placementList) addConflicts(st *state.State, o *intent.Object) {
-	for _, c := range st.Conflicts(o) {
+	for _, c := range topology.Conflicts(st, o) {
 		l.add(c.Clusters)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Client is a declared client of a service.
@@ -61,11 +62,11 @@ func findClients(p *service) {
 		if p.IsLocal {
 			clients = slices.Collect(p.state.List(intent.KindClient, in.Path))
 		} else {
-			clients = p.state.ClientsOn(in.Path, p.cluster)
+			clients = topology.ClientsOn(p.state, in.Path, p.cluster)
 		}
 		for _, o := range clients {
 			c := NewClient(p.state, o)
-			c.runsHere = p.state.IsAppOnCluster(intent.ClientGroup(o), c.Spec.App, p.cluster)
+			c.runsHere = topology.IsAppOnCluster(p.state, intent.ClientGroup(o), c.Spec.App, p.cluster)
 			p.clients = append(p.clients, c)
 		}
 	}

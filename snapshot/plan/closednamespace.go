@@ -8,13 +8,14 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // See docs/design/authorization.md#closed-namespaces.
 
 // ClosingGroups returns the groups whose closing policies for namespace a cluster receives. cluster may be nil.
 func ClosingGroups(st *state.State, namespace string, cluster *intent.Object) (groups []*intent.Object) {
-	for group := range st.GroupsClosing(namespace) {
+	for group := range topology.GroupsClosing(st, namespace) {
 		if Concerns(st, group, cluster) && ClosingObstacle(st, group, cluster) == "" {
 			groups = append(groups, group)
 		}
@@ -57,7 +58,7 @@ func MayBeShutOff(st *state.State, unit *intent.Object) bool {
 	if unit == nil || unit.Kind() != intent.KindService {
 		return false
 	}
-	return unit.ServiceSpec().HasSidecar() && AdmitsAnyIdentity(unit) && st.MayBeClosed(st.Namespace(unit.Path))
+	return unit.ServiceSpec().HasSidecar() && AdmitsAnyIdentity(unit) && topology.MayBeClosed(st, st.Namespace(unit.Path))
 }
 
 // IsShutOff reports whether unit is an open or audited service whose sidecars on a cluster refuse its calls, because their namespace
@@ -65,7 +66,7 @@ func MayBeShutOff(st *state.State, unit *intent.Object) bool {
 func IsShutOff(st *state.State, unit, cluster *intent.Object) bool {
 	return MayBeShutOff(st, unit) &&
 		IsClosed(st, st.Namespace(unit.Path), cluster) &&
-		st.Placement(unit.Path.Group(), unit.ServiceSpec().App).Includes(cluster)
+		topology.Placement(st, unit.Path.Group(), unit.ServiceSpec().App).Includes(cluster)
 }
 
 // ShutOffClusters returns the clusters for which [IsShutOff] is true, in path order.
@@ -73,7 +74,7 @@ func ShutOffClusters(st *state.State, unit *intent.Object) []intent.Path {
 	if !MayBeShutOff(st, unit) {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(st.ServerClusters(unit)), func(cluster intent.Path) bool {
+	return slices.DeleteFunc(slices.Clone(topology.ServerClusters(st, unit)), func(cluster intent.Path) bool {
 		return !IsClosed(st, st.Namespace(unit.Path), st.Get(cluster))
 	})
 }
@@ -117,15 +118,15 @@ func RawAllowPolicies(st *state.State, svc, cluster *intent.Object) (policies []
 	namespaces := slices.Compact([]string{st.Namespace(svc.Path), RootNamespace(cluster.ClusterSpec())})
 	var objects []RawObject
 	for _, namespace := range namespaces {
-		for unit := range st.ResourcesIn(rawPolicyKinds["AuthorizationPolicy"], "AuthorizationPolicy", namespace) {
+		for unit := range topology.ResourcesIn(st, rawPolicyKinds["AuthorizationPolicy"], "AuthorizationPolicy", namespace) {
 			if Concerns(st, unit, cluster) {
 				objects = append(objects, IstioResource(st, unit))
 			}
 		}
 	}
-	for result := range st.GeneratorResults(cluster.Path) {
+	for result := range topology.GeneratorResults(st, cluster.Path) {
 		objects = append(objects, slices.DeleteFunc(GeneratedObjects(result), func(o RawObject) bool {
-			return !slices.Contains(namespaces, o.Namespace) || st.OwnerOf(result, o.Object) != ""
+			return !slices.Contains(namespaces, o.Namespace) || topology.OwnerOf(st, result, o.Object) != ""
 		})...)
 	}
 

@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // ConnectionSettings holds the fields of a service that Istio copies into the callers' listeners for non-HTTP ports.
@@ -21,7 +22,7 @@ func ConnectionSettingsOf(st *state.State, svc *intent.Object) *ConnectionSettin
 	if !hasConnectionPort(svc.ServiceSpec().AllPorts()) {
 		return nil
 	}
-	services := st.IntentsOfService(svc)
+	services := topology.IntentsOfService(st, svc)
 	s := &ConnectionSettings{Split: connectionRule(RoutingRules(st, services)).Spec.Split}
 	if policy := intent.MergeServiceSpecs(services).TrafficPolicy; policy != nil {
 		s.IdleTimeout, _ = time.ParseDuration(policy.IdleTimeout) // 0 if the field is omitted

@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -164,7 +164,7 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port v1
 	if other == nil {
 		return nil // validation rejects such a rule
 	}
-	if p.state.IsLeftOut(other, state.ServicePart, p.cluster.Path) {
+	if topology.IsLeftOut(p.state, other, topology.ServicePart, p.cluster.Path) {
 		out.problem(warning.MirrorIgnored, r.Path,
 			"mirror: calls are not mirrored, because %s is omitted on this cluster due to a conflict: see that service's status",
 			other.Path)

@@ -8,8 +8,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A DNSRecord publishes an external name.
@@ -25,12 +26,12 @@ type DNSRecord struct {
 // name can have either address records or a single CNAME.
 func DNSRecords(st *state.State, host string) (records []DNSRecord, omitted []string) {
 	var addresses []string
-	for svc := range st.ServicesWithExternalHost(host) {
+	for svc := range topology.ServicesWithExternalHost(st, host) {
 		spec := svc.ServiceSpec()
 		if !spec.IsInMesh() {
 			continue // no ingress gateway routes to it
 		}
-		for _, path := range st.ServerClusters(svc) {
+		for _, path := range topology.ServerClusters(st, svc) {
 			cluster := st.Get(path)
 			p := &service{
 				Service:     Service{IsLocal: true},
@@ -135,8 +136,8 @@ func newDNSRecords(name string, addresses []string) (records []DNSRecord, omitte
 // cluster's zone.
 func sharesZone(p *service, host string) bool {
 	var clusters []intent.Path
-	for _, in := range append(p.state.ServicesOfHost(p.intent, host), p.intent) {
-		clusters = append(clusters, p.state.ServerClusters(in)...)
+	for _, in := range append(topology.ServicesOfHost(p.state, p.intent, host), p.intent) {
+		clusters = append(clusters, topology.ServerClusters(p.state, in)...)
 	}
 	return slices.ContainsFunc(clusters, func(path intent.Path) bool {
 		other := p.state.Get(path).ClusterSpec()

@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A draining route (see [intent.DrainingRouteSpec]) has two effects. On clusters that run the service, the
@@ -23,12 +24,12 @@ type retainedNames struct {
 // findRetainedNames returns the distinct names that drainingRoutes can keep for the service svc.
 func findRetainedNames(st *state.State, svc *intent.Object, drainingRoutes []*intent.Object) (out retainedNames) {
 	for _, o := range drainingRoutes {
-		spec := intent.MergeServiceSpecs(st.IntentsOfService(svc))
+		spec := intent.MergeServiceSpecs(topology.IntentsOfService(st, svc))
 		for _, s := range o.DrainingRouteSpec().Services {
 			if s.Name != spec.ServiceName {
 				continue
 			}
-			if s.Host != "" && !slices.Contains(out.hosts, s.Host) && st.CanDrainHost(svc, s.Host) {
+			if s.Host != "" && !slices.Contains(out.hosts, s.Host) && topology.CanDrainHost(st, svc, s.Host) {
 				out.hosts = append(out.hosts, s.Host)
 			}
 			for _, subset := range s.Subsets {
@@ -41,7 +42,7 @@ func findRetainedNames(st *state.State, svc *intent.Object, drainingRoutes []*in
 
 // retainedHosts returns all former gateway hosts through which calls may still reach the service's pods.
 func retainedHosts(st *state.State, svc *intent.Object) (hosts []string) {
-	for _, o := range st.DrainingRoutes(svc) {
+	for _, o := range topology.DrainingRoutes(st, svc) {
 		for _, s := range o.DrainingRouteSpec().Services {
 			if s.Host != "" {
 				hosts = append(hosts, s.Host)
@@ -61,7 +62,7 @@ type DrainingServer struct {
 // planDrainingRoute returns the services that a draining route keeps on a cluster that used to run them. If
 // several draining routes list the cluster, only the first one generates the services.
 func planDrainingRoute(st *state.State, route, cluster *intent.Object) (out []DrainingServer) {
-	services := st.ServicesOfPods(route.DrainingRouteSpec().Pods)
+	services := topology.ServicesOfPods(st, route.DrainingRouteSpec().Pods)
 	if drainingRouteOn(st, services[0], cluster) != route {
 		return nil
 	}
@@ -84,7 +85,7 @@ func IsRetainedOn(st *state.State, svc, cluster *intent.Object) bool {
 
 // drainingRouteOn returns the draining route that keeps a service on a cluster where its app does not run, or nil.
 func drainingRouteOn(st *state.State, svc, cluster *intent.Object) *intent.Object {
-	for _, o := range st.DrainingRoutes(svc) {
+	for _, o := range topology.DrainingRoutes(st, svc) {
 		r := o.DrainingRouteSpec()
 		if _, isServer := slices.BinarySearch(r.Servers, cluster.Path); isServer {
 			if !canRetainServer(st, r.Pods, cluster) {
@@ -101,7 +102,7 @@ func drainingRouteOn(st *state.State, svc, cluster *intent.Object) *intent.Objec
 // clusters, and that callers on the cluster itself can reach the app in its new location.
 func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Object) bool {
 	record := cluster.ClusterSpec()
-	services := st.ServicesOfPods(pods)
+	services := topology.ServicesOfPods(st, pods)
 	gateway := record.Gateway(v1.EastWest)
 	if gateway == nil || pods.Namespace == RootNamespace(record) {
 		return false
@@ -109,8 +110,8 @@ func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Objec
 
 	hasScope := false
 	for _, svc := range services {
-		for other := range st.ServicesWithCommonPods(svc) {
-			if st.PodsOf(other) != pods {
+		for other := range topology.ServicesWithCommonPods(st, svc) {
+			if topology.PodsOf(st, other) != pods {
 				return false
 			}
 		}
@@ -124,14 +125,14 @@ func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Objec
 			return false
 		}
 		for client := range st.List(intent.KindClient, svc.Path) {
-			_, runsHere := slices.BinarySearch(st.ClientClusters(client), cluster.Path)
+			_, runsHere := slices.BinarySearch(topology.ClientClusters(st, client), cluster.Path)
 			if runsHere && slices.Contains(st.ClientNamespaces(client), gateway.Namespace) {
 				return false // the Kubernetes name can't have two meanings in one namespace
 			}
 		}
-		hasScope = hasScope || len(st.Visibility(svc).ServersFor(cluster.Path)) > 0
+		hasScope = hasScope || len(topology.VisibilityOf(st, svc).ServersFor(cluster.Path)) > 0
 	}
-	return hasScope && !lacksRawPolicy(st, st.ServerClusters(services[0]), cluster, pods.Namespace, gateway.Namespace)
+	return hasScope && !lacksRawPolicy(st, topology.ServerClusters(st, services[0]), cluster, pods.Namespace, gateway.Namespace)
 }
 
 // rawPolicyKinds maps each kind of user-supplied object that can refuse calls to its API group.
@@ -149,7 +150,7 @@ func lacksRawPolicy(st *state.State, servers []intent.Path, other *intent.Object
 		if root := RootNamespace(server.ClusterSpec()); !slices.Contains(namespaces, root) {
 			namespaces = append(namespaces, root)
 		}
-		for result := range st.GeneratorResults(server.Path) {
+		for result := range topology.GeneratorResults(st, server.Path) {
 			if slices.ContainsFunc(GeneratedObjects(result), func(o RawObject) bool {
 				return rawPolicyKinds[o.Object.Kind] != "" && slices.Contains(namespaces, o.Namespace)
 			}) {
@@ -159,7 +160,7 @@ func lacksRawPolicy(st *state.State, servers []intent.Path, other *intent.Object
 	}
 	for kind, group := range rawPolicyKinds {
 		for _, namespace := range namespaces {
-			for o := range st.ResourcesIn(group, kind, namespace) {
+			for o := range topology.ResourcesIn(st, group, kind, namespace) {
 				if !Concerns(st, o, other) && state.HaveCommonCluster(UnitClusters(st, o), servers) {
 					return true
 				}
@@ -179,7 +180,7 @@ func DescribeDrainingRoute(st *state.State, route, svc *intent.Object) (routes [
 	for _, subset := range names.subsets {
 		routes = append(routes, "subset "+subset.name())
 	}
-	former := st.FormerServers(r)
+	former := topology.FormerServers(st, r)
 	servers := slices.DeleteFunc(slices.Clone(r.Servers), func(cluster intent.Path) bool {
 		if _, isFormer := slices.BinarySearch(former, cluster); isFormer {
 			return !canRetainServer(st, r.Pods, st.Get(cluster))
@@ -187,7 +188,7 @@ func DescribeDrainingRoute(st *state.State, route, svc *intent.Object) (routes [
 		return st.Get(cluster) == nil || len(r.Callers) == 0
 	})
 	if len(servers) > 0 {
-		routes = append(routes, "the instances on "+st.DescribeClusters(servers))
+		routes = append(routes, "the instances on "+topology.DescribeClusters(st, servers))
 	}
 	return routes
 }

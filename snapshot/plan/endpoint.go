@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // An Endpoint is a possible destination for calls to a service: either the service's pods on this cluster, or
@@ -54,7 +55,7 @@ func isHostName(address string) bool {
 
 // findEndpoints sets p.Endpoints to the clusters that calls from this cluster can reach.
 func findEndpoints(p *service, out *report) {
-	leftOut := p.state.ClustersWithoutService(p.intent)
+	leftOut := topology.ClustersWithoutService(p.state, p.intent)
 	group := p.intent.Path.Group()
 	p.Endpoints = slices.Grow(p.Endpoints, len(p.servers))
 	for _, server := range activeServers(p, out) {
@@ -68,7 +69,7 @@ func findEndpoints(p *service, out *report) {
 			out.clusterProblem(warning.RemoteCallsNeedSidecar, p.intent.Path, path,
 				"the instances on cluster %s are unreachable from this cluster: calls between clusters use mutual TLS, but mesh is no-proxy, so there is no sidecar to terminate it",
 				path.ShortClusterName())
-		} else if !p.state.DataPlane(group, p.spec.App, server).HasSidecars() {
+		} else if !topology.DataPlane(p.state, group, p.spec.App, server).HasSidecars() {
 			out.clusterProblem(warning.RemoteCallsNeedSidecar, p.intent.Path, path,
 				"clients with sidecars can't reach the service's ambient instances on cluster %s, because those instances have no sidecar to terminate the clients' mutual TLS: set dataPlane to sidecar for app %s",
 				path.ShortClusterName(), p.spec.App)

@@ -8,6 +8,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -87,11 +88,11 @@ func (e *ExternalService) HasCredentials() bool {
 
 func newExternalService(st *state.State, unit, cluster *intent.Object) *ExternalService {
 	e := &ExternalService{Namespace: st.Namespace(unit.Path), Host: unit.ExternalServiceSpec().Host}
-	for other := range st.ExternalServicesWithSameHost(unit) {
+	for other := range topology.ExternalServicesWithSameHost(st, unit) {
 		if !Concerns(st, other, cluster) {
 			continue
 		}
-		if other.Path == unit.Path || !st.IsLeftOut(other, state.WholeIntent, cluster.Path) {
+		if other.Path == unit.Path || !topology.IsLeftOut(st, other, topology.WholeIntent, cluster.Path) {
 			spec := other.ExternalServiceSpec()
 			e.Calls = append(e.Calls, ExternalCall{
 				Source:    sourceOf(other),
@@ -115,7 +116,7 @@ func planExternalService(st *state.State, unit, cluster *intent.Object, out *rep
 	spec := e.Own.Spec
 	e.Addresses = e.addresses(st, cluster)
 	e.HasOnlyAmbientApps = !slices.ContainsFunc(e.Calls, func(o ExternalCall) bool {
-		return st.DataPlane(o.Path.Group(), o.Spec.App, cluster).HasSidecars()
+		return topology.DataPlane(st, o.Path.Group(), o.Spec.App, cluster).HasSidecars()
 	})
 
 	if reason := ExternalCallRejection(st, unit, cluster); reason != "" {
@@ -200,11 +201,11 @@ func AmbientExternalServices(st *state.State, unit, cluster *intent.Object) (fou
 	if !st.MayUseAmbient() {
 		return nil
 	}
-	for other := range st.ExternalServicesWithSameHost(unit) {
+	for other := range topology.ExternalServicesWithSameHost(st, unit) {
 		spec := other.ExternalServiceSpec()
-		isDelivered := Concerns(st, other, cluster) && !st.IsLeftOut(other, state.WholeIntent, cluster.Path)
+		isDelivered := Concerns(st, other, cluster) && !topology.IsLeftOut(st, other, topology.WholeIntent, cluster.Path)
 		needsSidecar := spec.EgressGateway || spec.OriginatesTLS()
-		if isDelivered && needsSidecar && st.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
+		if isDelivered && needsSidecar && topology.DataPlane(st, other.Path.Group(), spec.App, cluster).HasZtunnel() {
 			found = append(found, other)
 		}
 	}
@@ -216,7 +217,7 @@ func AmbientExternalServices(st *state.State, unit, cluster *intent.Object) (fou
 func HasVirtualAddress(st *state.State, unit, cluster *intent.Object) bool {
 	spec := unit.ExternalServiceSpec()
 	if spec.IsPlain() {
-		return spec.NeedsVIP() && st.DataPlane(unit.Path.Group(), spec.App, cluster).HasSidecars()
+		return spec.NeedsVIP() && topology.DataPlane(st, unit.Path.Group(), spec.App, cluster).HasSidecars()
 	}
 	// istiod allocates an address for an entry in the API server. Only the entry of a plain host opts out.
 	isAllocatedByIstiod := cluster.ClusterSpec().Delivery == v1.DeliverBundle && spec.Resolution == "DNS"

@@ -8,6 +8,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // gatewayCallers returns the Callers for a client with ingressGateway. Unlike expose, such a client
@@ -33,7 +34,7 @@ func admittedGateways(p *service, c *Client, out *report) []*v1.Gateway {
 	isOwn := func(port outsidePort) bool { return slices.Contains(own, port.number) }
 	for _, other := range p.servicesWithCommonPods() {
 		// The pods can't tell which route a call took, so admitting the gateways would lift the restriction.
-		isLimited := p.state.RestrictsAddresses(other) || other.ServiceSpec().NeedsOutsideToken()
+		isLimited := topology.RestrictsAddresses(p.state, other) || other.ServiceSpec().NeedsOutsideToken()
 		if isLimited && slices.ContainsFunc(outsidePorts(p.state, other), isOwn) {
 			out.problem(warning.GatewayClientRefused, c.Path,
 				"the client's calls are refused, because %s exposes the same pod port only to certain addresses or tokens: use another port",

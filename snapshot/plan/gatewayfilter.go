@@ -7,8 +7,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // The cidrs and the token of outside callers are conditions of ALLOW rules for the ingress gateways. Istio admits a call
@@ -108,7 +109,7 @@ func (p *service) clientsMatchingGateway(port string) (clients []intent.Path) {
 func (p *service) admitsAsGateway(client *intent.Object, g *v1.Gateway) bool {
 	c := NewClient(p.state, client)
 	hasAccount := c.ServiceAccount == "" || slices.Contains(gatewayAccounts(g), c.ServiceAccount)
-	if !hasAccount || len(p.state.RulesOfClient(c.Path, v1.Allow)) == 0 {
+	if !hasAccount || len(topology.RulesOfClient(p.state, c.Path, v1.Allow)) == 0 {
 		return false
 	}
 	domains := c.DomainsAt(p.state, p.cluster.Path)

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // GatewayRoutes lists the names, ports and subsets that callers on other clusters may request from cluster's
@@ -15,7 +16,7 @@ import (
 // list.
 func GatewayRoutes(st *state.State, svc, cluster *intent.Object) (routes []string) {
 	var p *service
-	if _, isServer := slices.BinarySearch(st.ServerClusters(svc), cluster.Path); isServer {
+	if _, isServer := slices.BinarySearch(topology.ServerClusters(st, svc), cluster.Path); isServer {
 		p = newServiceWithoutEndpoints(st, svc, cluster, nil)
 	} else if drainingRouteOn(st, svc, cluster) != nil {
 		p = newFormerService(st, svc, cluster)

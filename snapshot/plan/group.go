@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -23,14 +24,14 @@ type Group struct {
 
 func planGroup(st *state.State, group, cluster *intent.Object, out *report) *Group {
 	g := &Group{Namespace: group.GroupSpec().Namespace}
-	g.OwnsNamespace = st.NamespaceOwner(g.Namespace, cluster.Path) == group.Path
+	g.OwnsNamespace = topology.NamespaceOwner(st, g.Namespace, cluster.Path) == group.Path
 	if obstacle := ClosingObstacle(st, group, cluster); obstacle != "" {
 		out.problem(warning.NamespaceNotClosed, group.Path,
 			"namespace %s stays open, because %s: correct the cluster record, or remove `undeclared: deny`", g.Namespace, obstacle)
 	} else {
 		g.IsClosed = group.ClosesNamespace()
 	}
-	first := st.SidecarScopeGroup(g.Namespace, cluster.Path)
+	first := topology.SidecarScopeGroup(st, g.Namespace, cluster.Path)
 	if first != nil && first.Path == group.Path {
 		g.SidecarScope = planSidecarScope(st, group, cluster, out)
 	}

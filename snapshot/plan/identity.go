@@ -5,8 +5,9 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // An Identity is the SPIFFE identity of workloads, or a pattern of such identities.
@@ -73,16 +74,16 @@ func allowsPatterns(st *state.State, c *Client) bool {
 
 // ClientDomains returns the summary of the trust domains in a client's policies on all clusters. It is empty for a
 // client on so few clusters that its lists are short and have no patterns.
-func ClientDomains(st *state.State, client *intent.Object) state.DomainSummary {
-	if !st.MayHavePatterns(client) {
-		return state.DomainSummary{}
+func ClientDomains(st *state.State, client *intent.Object) topology.DomainSummary {
+	if !topology.MayHavePatterns(st, client) {
+		return topology.DomainSummary{}
 	}
-	return st.Visibility(st.Get(client.Path.Service())).SummarizeDomains(client, allowsPatterns(st, new(NewClient(st, client))))
+	return topology.VisibilityOf(st, st.Get(client.Path.Service())).SummarizeDomains(client, allowsPatterns(st, new(NewClient(st, client))))
 }
 
 // DomainsAt returns the trust domains in the client's policies on the cluster server.
-func (c *Client) DomainsAt(st *state.State, server intent.Path) state.CallerDomains {
-	return st.Visibility(st.Get(c.Path.Service())).CallerDomains(st.Get(c.Path), server, allowsPatterns(st, c))
+func (c *Client) DomainsAt(st *state.State, server intent.Path) topology.CallerDomains {
+	return topology.VisibilityOf(st, st.Get(c.Path.Service())).CallerDomains(st.Get(c.Path), server, allowsPatterns(st, c))
 }
 
 // clientIdentities returns the client's identities on those of its clusters that may call this cluster.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 func TestClientDomainsOmitsNoPattern(t *testing.T) {
@@ -13,7 +14,7 @@ func TestClientDomainsOmitsNoPattern(t *testing.T) {
 	for shops := 6; shops < 12; shops++ {
 		st := fleettest.Shops(t, fleettest.Chain{Shops: shops, HasTrustDomains: true}).State()
 		for client := range st.List(intent.KindClient, "") {
-			visibility := st.Visibility(st.Get(client.Path.Service()))
+			visibility := topology.VisibilityOf(st, st.Get(client.Path.Service()))
 			want := visibility.SummarizeDomains(client, allowsPatterns(st, new(NewClient(st, client)))).Patterns
 			if got := ClientDomains(st, client).Patterns; !reflect.DeepEqual(got, want) {
 				t.Errorf("%d shops: the patterns of %s are %v, want %v", shops, client.Path, got, want)

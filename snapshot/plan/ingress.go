@@ -6,9 +6,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
 // Ingress describes how clients outside the mesh reach a service through the ingress gateways of a cluster that
@@ -65,7 +65,7 @@ func planIngress(p *service, out *report) *Ingress {
 		return nil
 	}
 	if x.AllowsGatewayAPI && x.IsHTTP() {
-		for _, other := range p.state.ServicesOfHostOn(p.intent, x.Hosts[0], p.cluster) {
+		for _, other := range topology.ServicesOfHostOn(p.state, p.intent, x.Hosts[0], p.cluster) {
 			if other.Path == p.intent.Path {
 				continue
 			}
@@ -125,7 +125,7 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 // the ports that can't be exposed.
 func newIngress(p *service, out *report) *Ingress {
 	hosts := p.state.ExternalHosts(p.intent)
-	if len(hosts) == 0 || !p.IsLocal || p.isLeftOut(state.ExposurePart) {
+	if len(hosts) == 0 || !p.IsLocal || p.isLeftOut(topology.ExposurePart) {
 		return nil
 	}
 	x := &Ingress{Source: sourceOf(p.intent), Hosts: slices.Sorted(slices.Values(hosts)), Gateways: p.clusterSpec.GatewaysOf(v1.Ingress)}
@@ -165,11 +165,11 @@ func newIngress(p *service, out *report) *Ingress {
 // exposure is generated only once. It adds to x.Others the later intents that share any of the remaining
 // exposures.
 func leaveToOthers(p *service, x *Ingress, exposures []v1.Exposure) []v1.Exposure {
-	for _, other := range p.state.IntentsOfService(p.intent) {
-		if p.state.IsLeftOut(other, state.ExposurePart, p.cluster.Path) {
+	for _, other := range topology.IntentsOfService(p.state, p.intent) {
+		if topology.IsLeftOut(p.state, other, topology.ExposurePart, p.cluster.Path) {
 			continue
 		}
-		isTheirs := func(e v1.Exposure) bool { return p.state.HasSameExposure(p.intent, other, &e) }
+		isTheirs := func(e v1.Exposure) bool { return topology.HasSameExposure(p.state, p.intent, other, &e) }
 		if other.Path < p.intent.Path {
 			exposures = slices.DeleteFunc(exposures, isTheirs)
 		} else if other.Path > p.intent.Path && slices.ContainsFunc(exposures, isTheirs) {

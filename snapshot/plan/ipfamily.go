@@ -6,7 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
 )
 
 // virtualAddresses returns a host's virtual addresses on a cluster, one for each of the cluster's IP families.

@@ -7,14 +7,14 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // planJWT returns the service's JWT rules, with each jwksUri replaced by the stored keys. istiod caches fetched
 // keys only in memory, so if it restarted while the issuer was unreachable, every token would be refused. A
 // rule keeps its jwksUri until the store has keys for it.
 func planJWT(p *service, out *report) []v1.JWTRule {
-	if p.isLeftOut(state.JWTPart) {
+	if p.isLeftOut(topology.JWTPart) {
 		return nil
 	}
 	rules := slices.Clone(p.spec.JWT)

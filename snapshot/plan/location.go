@@ -2,7 +2,7 @@ package plan
 
 import (
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A callerLocation describes where calls come from, which determines where they can be routed.
@@ -34,13 +34,13 @@ func (p *service) usesCalledAddress() bool {
 // route that would shadow the IstioResource is generated.
 func (p *service) hasOwnVirtualService() bool {
 	if len(p.rules) > 0 {
-		return p.isLeftOut(state.RoutingPart)
+		return p.isLeftOut(topology.RoutingPart)
 	}
 	namespaces := []string{p.Namespace}
 	for _, c := range p.Callers {
 		namespaces = append(namespaces, c.Namespace)
 	}
-	return p.state.HasVirtualService(p.intent, p.cluster, namespaces)
+	return topology.HasVirtualService(p.state, p.intent, p.cluster, namespaces)
 }
 
 // kubernetesHostLocations returns the locations of the callers on this cluster that call the service by its
@@ -68,7 +68,7 @@ func kubernetesHostLocations(p *service, out *report) []callerLocation {
 func canLeaveKubernetesHost(p *service, out *report) bool {
 	stay := func(calls, reason string) {
 		name := warning.KubernetesNameStaysLocal
-		if p.Locality.Mode == "weighted" || p.state.RuleSplittingByCluster(p.intent) != "" {
+		if p.Locality.Mode == "weighted" || topology.RuleSplittingByCluster(p.state, p.intent) != "" {
 			name = warning.KubernetesNameUnweighted
 		}
 		out.problem(name, p.intent.Path,

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // MutualTLS specifies whether a service's pods require mutual TLS or also accept plaintext. It is identical for
@@ -107,7 +108,7 @@ func usesAutoMTLS(p *service) bool {
 // AdmitsPlaintextClient reports whether the service's ports accept plaintext for the sake of one of its
 // clients. This requires enforced AuthorizationPolicies, because nothing else would keep other callers out.
 func AdmitsPlaintextClient(st *state.State, svc *intent.Object) bool {
-	return intent.RestrictsCallers(svc) && st.HasPlaintextClient(svc.Path)
+	return intent.RestrictsCallers(svc) && topology.HasPlaintextClient(st, svc.Path)
 }
 
 // checkSimpleTLS reports the calls that the pods' sidecars refuse because they use TLS other than Istio's

@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A NetworkPolicy specifies who may connect to pods without a sidecar, and on which ports.
@@ -125,7 +126,7 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	switch {
 	case p.spec.Authorization == v1.AuthorizeOpen:
 		deny = nil // client rules have no effect, as with a sidecar
-	case p.restrictsCallers() && p.state.RestrictsClient(p.state.Get(c.Path)):
+	case p.restrictsCallers() && topology.RestrictsClient(p.state, p.state.Get(c.Path)):
 		n.allowed = nil
 		for _, rule := range allow {
 			n.allowed = append(n.allowed, allowedPorts(p, rule, out)...)

@@ -7,8 +7,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Callers outside the mesh arrive with an ingress gateway's identity. If any of a service's clients has CIDRs,
@@ -39,7 +40,7 @@ type outsidePort struct {
 // outsidePorts returns the ports of svc that are exposed by any intent for the same Kubernetes Service.
 func outsidePorts(st *state.State, svc *intent.Object) (ports []outsidePort) {
 	own := TargetPorts(svc.ServiceSpec().AllPorts())
-	for _, in := range st.IntentsOfService(svc) {
+	for _, in := range topology.IntentsOfService(st, svc) {
 		spec := in.ServiceSpec()
 		exposures, _ := spec.Exposures()
 		for _, e := range exposures {
@@ -61,7 +62,7 @@ func hasPort(ports []outsidePort, number string) bool {
 // callers only from their clients' CIDRs.
 func limitingServices(st *state.State, services []*intent.Object, e *v1.Exposure) (out []*intent.Object) {
 	for _, in := range services {
-		if st.RestrictsAddresses(in) && hasPort(outsidePorts(st, in), podPort(e)) {
+		if topology.RestrictsAddresses(st, in) && hasPort(outsidePorts(st, in), podPort(e)) {
 			out = append(out, in)
 		}
 	}
@@ -70,7 +71,8 @@ func limitingServices(st *state.State, services []*intent.Object, e *v1.Exposure
 
 // checksRemoteIP reports whether the service's pods need to see the addresses of callers outside the mesh.
 func checksRemoteIP(st *state.State, svc *intent.Object) bool {
-	return slices.ContainsFunc(outsidePorts(st, svc), func(port outsidePort) bool { return port.isHTTP }) && st.RestrictsAddresses(svc)
+	return slices.ContainsFunc(outsidePorts(st, svc), func(port outsidePort) bool { return port.isHTTP }) &&
+		topology.RestrictsAddresses(st, svc)
 }
 
 // guardListener makes the gateways restrict listener l when the pods can't check outside callers' addresses or
@@ -88,7 +90,7 @@ func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 		}
 		return true
 	}
-	limiting := limitingServices(p.state, p.state.IntentsOfService(p.intent), &l.Exposure)
+	limiting := limitingServices(p.state, topology.IntentsOfService(p.state, p.intent), &l.Exposure)
 	if len(limiting) == 0 {
 		if p.spec.NeedsOutsideToken() {
 			out.problem(warning.TokenNeedsHTTP, p.intent.Path,
@@ -118,11 +120,11 @@ func addressFilter(p *service, services []*intent.Object, port string) *AddressF
 	admits := func(s Scope) bool { return covers(s) && !s.isHTTP && len(s.Conditions) == 0 }
 	for _, in := range services {
 		spec := in.ServiceSpec()
-		for _, o := range p.state.ClientsWithCIDRs(in.Path) {
+		for _, o := range topology.ClientsWithCIDRs(p.state, in.Path) {
 			c := NewClient(p.state, o)
 			allow, deny := c.SplitByAction()
 			isAllowed := !p.spec.NeedsOutsideToken()
-			if p.state.RestrictsClient(o) {
+			if topology.RestrictsClient(p.state, o) {
 				isAllowed = slices.ContainsFunc(mergedScopes(spec, allow, nil), admits)
 			}
 			if isAllowed {
@@ -172,7 +174,7 @@ func outsideRules(p *service, c *Client, action v1.Action, scopes []Scope) []Acc
 			}
 			part := s
 			part.Operations = atGatewayPort(p, port.number, matching)
-			if !p.state.RestrictsClient(p.state.Get(c.Path)) {
+			if !topology.RestrictsClient(p.state, p.state.Get(c.Path)) {
 				part.Users = port.users
 			}
 			kept = append(kept, part)
@@ -229,7 +231,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	for _, l := range x.Listeners {
 		limiting := limitingServices(p.state, p.podServices(), &l.Exposure)
 		users := ingressUsers(p.spec)
-		if p.spec.IsAudited() && p.state.ListsAddresses(p.intent) {
+		if p.spec.IsAudited() && topology.ListsAddresses(p.state, p.intent) {
 			limiting = append(limiting, p.intent)
 		}
 		switch port := podPort(&l.Exposure); {
@@ -278,7 +280,7 @@ func ingressUsers(spec *v1.ServiceSpec) []string {
 // is in its CIDRs.
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
 	needsMutualTLS := p.spec.EffectiveTLSMode() == v1.TLSIstioMutual && !c.Spec.Plaintext
-	return needsMutualTLS && p.state.IsOutsideClient(p.state.Get(c.Path))
+	return needsMutualTLS && topology.IsOutsideClient(p.state, p.state.Get(c.Path))
 }
 
 // gatewayConditions returns the conditions that calls to host at listener l must meet for gateways to forward them to
@@ -310,6 +312,6 @@ func IsIngressClient(st *state.State, client *intent.Object) bool {
 		return false
 	}
 	svc := st.Get(client.Path.Service())
-	canUseIngress := st.IsOutsideClient(client) && len(outsidePorts(st, svc)) > 0
-	return canUseIngress && intent.MergeServiceSpecs(st.IntentsOfService(svc)).EffectiveTLSMode() == v1.TLSIstioMutual
+	canUseIngress := topology.IsOutsideClient(st, client) && len(outsidePorts(st, svc)) > 0
+	return canUseIngress && intent.MergeServiceSpecs(topology.IntentsOfService(st, svc)).EffectiveTLSMode() == v1.TLSIstioMutual
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Parts selects a subset of a unit's objects and problems. A service's parts can be planned separately, because
@@ -38,7 +39,7 @@ func JoinParts(routing, access *Unit) *Unit {
 // PartsOn returns the parts that a unit has on one of its [UnitClusters].
 func PartsOn(st *state.State, unit, cluster *intent.Object) Parts {
 	if unit.Kind() == intent.KindService {
-		if _, isServer := slices.BinarySearch(st.ServerClusters(unit), cluster.Path); isServer {
+		if _, isServer := slices.BinarySearch(topology.ServerClusters(st, unit), cluster.Path); isServer {
 			return AllParts
 		}
 	}

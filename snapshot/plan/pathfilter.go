@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
 )
 
 // A PathFilter makes the sidecars of a service reject encoded slashes and merge repeated slashes.

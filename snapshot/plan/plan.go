@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -46,12 +47,12 @@ func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Uni
 		return u
 	}
 	out := &report{}
-	for _, c := range st.LostConflicts(unit, cluster.Path) {
-		isOmitted := c.Part != state.PolicyNamePart // the policy is delivered under another name
+	for _, c := range topology.LostConflicts(st, unit, cluster.Path) {
+		isOmitted := c.Part != topology.PolicyNamePart // the policy is delivered under another name
 		if isOmitted && parts.Has(RoutingPart) {
 			out.problems = append(out.problems, ConflictProblem(unit.Path, &c))
 		}
-		if c.Part == state.WholeIntent {
+		if c.Part == topology.WholeIntent {
 			u.Problems = out.problems
 			return u
 		}
@@ -63,14 +64,14 @@ func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Uni
 		u.External = planExternalService(st, unit, cluster, out)
 	case *intent.IstioResourceSpec:
 		raw := IstioResource(st, unit)
-		if st.IsLeftOut(unit, state.PolicyNamePart, cluster.Path) {
+		if topology.IsLeftOut(st, unit, topology.PolicyNamePart, cluster.Path) {
 			raw.GeneratedName = naming.Object(unit.Path, naming.Main)
 		}
 		u.RawObjects = []RawObject{raw}
 	case *v1.GeneratorResultSpec:
 		u.RawObjects = GeneratedObjects(unit)
 		for i := range u.RawObjects {
-			u.RawObjects[i].Owner = st.OwnerOf(unit, u.RawObjects[i].Object)
+			u.RawObjects[i].Owner = topology.OwnerOf(st, unit, u.RawObjects[i].Object)
 		}
 	case *intent.DrainingRouteSpec:
 		u.Retained = planDrainingRoute(st, unit, cluster)

@@ -7,8 +7,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Several service intents in one namespace may select the same pods. Istio applies policies to pods, not to
@@ -52,8 +53,8 @@ func without(ports, others []string) []string {
 // overlappingServices lists the other services that select the same pods on a cluster.
 func overlappingServices(st *state.State, svc *intent.Object, cluster intent.Path) []*intent.Object {
 	var out []*intent.Object
-	for other := range st.ServicesWithSamePods(svc) {
-		if _, ok := slices.BinarySearch(st.ServerClusters(other), cluster); ok {
+	for other := range topology.ServicesWithSamePods(st, svc) {
+		if _, ok := slices.BinarySearch(topology.ServerClusters(st, other), cluster); ok {
 			out = append(out, other)
 		}
 	}
@@ -69,8 +70,8 @@ func (p *service) podServices() []*intent.Object {
 // of the pods.
 func (p *service) servicesWithCommonPods() []*intent.Object {
 	services := []*intent.Object{p.intent}
-	for other := range p.state.ServicesWithCommonPods(p.intent) {
-		if _, runsHere := slices.BinarySearch(p.state.ServerClusters(other), p.cluster.Path); runsHere || p.isFormer {
+	for other := range topology.ServicesWithCommonPods(p.state, p.intent) {
+		if _, runsHere := slices.BinarySearch(topology.ServerClusters(p.state, other), p.cluster.Path); runsHere || p.isFormer {
 			services = append(services, other)
 		}
 	}
@@ -105,7 +106,7 @@ func restrictToOwnPorts(p *service, action v1.Action, c *Client, scopes []Scope,
 	if action == v1.Deny && len(p.Pods.ForeignPorts) == 0 {
 		return scopes
 	}
-	needsAllPorts := !HasKnownPodPorts(p.spec) || state.IsOwnApp(p.intent, p.state.Get(c.Path))
+	needsAllPorts := !HasKnownPodPorts(p.spec) || topology.IsOwnApp(p.intent, p.state.Get(c.Path))
 	if needsAllPorts && len(p.overlapping) == 0 {
 		return scopes
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Problem explains why an intent could not be fully applied to a cluster, or warns about a setting that is
@@ -50,17 +50,17 @@ func (p Problem) CausedBy(cluster intent.Path) Problem {
 	return p
 }
 
-var conflictNames = map[state.Part]warning.Name{
-	state.WholeIntent:      warning.IntentConflict,
-	state.ServicePart:      warning.IntentConflict,
-	state.ExposurePart:     warning.ExposureConflict,
-	state.RoutingPart:      warning.RoutingConflict,
-	state.JWTPart:          warning.JWTConflict,
-	state.SidecarScopePart: warning.SidecarScopeConflict,
+var conflictNames = map[topology.Part]warning.Name{
+	topology.WholeIntent:      warning.IntentConflict,
+	topology.ServicePart:      warning.IntentConflict,
+	topology.ExposurePart:     warning.ExposureConflict,
+	topology.RoutingPart:      warning.RoutingConflict,
+	topology.JWTPart:          warning.JWTConflict,
+	topology.SidecarScopePart: warning.SidecarScopeConflict,
 }
 
 // ConflictProblem describes a conflict that causes part of an intent to be omitted on a cluster.
-func ConflictProblem(unit intent.Path, c *state.Conflict) Problem {
+func ConflictProblem(unit intent.Path, c *topology.Conflict) Problem {
 	name := conflictNames[c.Part]
 	if c.Other == "" {
 		return NewProblem(name, unit,

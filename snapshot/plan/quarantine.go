@@ -6,7 +6,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // RemoteCallers identifies callers that arrive through the east-west gateway by the prefix of their identity.
@@ -31,7 +32,7 @@ func quarantinePolicies(p *service) []Policy {
 	if p.EastWestGateway == nil || !AdmitsAnyIdentity(p.intent) || p.Ambient.IsServed() { // ztunnel does not see the SNI
 		return nil
 	}
-	domains, isLimited := p.state.GatewayDomains()
+	domains, isLimited := topology.GatewayDomains(p.state)
 	if !isLimited {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // RelatedServices returns svc and the other services that its objects may depend on. isComplete is false if
@@ -35,8 +36,8 @@ func relatedServices(st *state.State, svc *intent.Object, relations ...relation)
 // calledWith is the relation to the services that affect svc's callers: services with the same Kubernetes name,
 // and mirror targets.
 func calledWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
-	st.ServicesWithSameName(svc)(add)
-	for rule := range st.RoutingRules(svc.Path) {
+	topology.ServicesWithSameName(st, svc)(add)
+	for rule := range topology.RoutingRules(st, svc.Path) {
 		if target := intent.MirrorTarget(rule.RouteSpec(), rule.Path); target != "" {
 			add(st.Get(target))
 		}
@@ -49,17 +50,17 @@ func servedWith() relation {
 	listedHosts := map[string]bool{}
 	hasListedCertificate := map[*intent.Object]bool{}
 	return func(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
-		st.ServicesWithCommonPods(svc)(add)
+		topology.ServicesWithCommonPods(st, svc)(add)
 		for _, host := range st.ExternalHosts(svc) {
 			if !listedHosts[host] {
 				listedHosts[host] = true
-				st.ServicesWithExternalHost(host)(add)
+				topology.ServicesWithExternalHost(st, host)(add)
 			}
 		}
 		if !svc.ServiceSpec().IsExposed() || hasListedCertificate[svc] {
 			return
 		}
-		for other := range st.ServicesWithCertificateOf(svc) {
+		for other := range topology.ServicesWithCertificateOf(st, svc) {
 			hasListedCertificate[other] = true
 			if !add(other) {
 				return

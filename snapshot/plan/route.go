@@ -8,8 +8,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A RouteTable holds the routes for calls to Hosts. The first route that matches a call applies.
@@ -83,7 +83,7 @@ func hasConnectionPort(ports []v1.ServicePort) bool {
 // kubernetesHostRoutes returns the sidecars' routes for the Kubernetes name on a cluster that runs the service.
 // It returns nil if no routing rule applies and all calls stay on this cluster.
 func kubernetesHostRoutes(p *service, out *report) *RouteTable {
-	if p.isLeftOut(state.RoutingPart) {
+	if p.isLeftOut(topology.RoutingPart) {
 		return nil
 	}
 	if p.Ambient.IsServed() {

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // RoutingRule is one of a service's routing rules.
@@ -30,10 +31,10 @@ var defaultRule = RoutingRule{Spec: &v1.RouteSpec{}}
 // them: by priority (highest first), then by specificity (most specific first), then by name.
 func RoutingRules(st *state.State, services []*intent.Object) []RoutingRule {
 	var out []RoutingRule
-	catchAll := st.CatchAllRoute(services)
+	catchAll := topology.CatchAllRoute(st, services)
 	for _, in := range services {
-		for o := range st.RoutingRules(in.Path) {
-			r := RoutingRule{Path: o.Path, Spec: state.EffectiveRoute(o, catchAll)}
+		for o := range topology.RoutingRules(st, in.Path) {
+			r := RoutingRule{Path: o.Path, Spec: topology.EffectiveRoute(o, catchAll)}
 			if len(r.Spec.Split) > len(o.RouteSpec().Split) {
 				r.SplitFrom = catchAll.Path
 			}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A SharedAccount is a service account that a service allows and that other apps also use.
@@ -29,15 +30,15 @@ func SharedAccounts(st *state.State, svc *intent.Object) (shared []SharedAccount
 		}
 	}
 
-	if st.PeerAccessOf(svc).IsAllowed {
-		add(st.ServerAccount(svc), svc.Path)
-		hasFullAccess[st.ServerAccount(svc).App] = true
+	if topology.PeerAccessOf(st, svc).IsAllowed {
+		add(topology.ServerAccount(st, svc), svc.Path)
+		hasFullAccess[topology.ServerAccount(st, svc).App] = true
 	}
 	var clients []*intent.Object // the clients that may make at least some calls
 	for client := range st.List(intent.KindClient, svc.Path) {
-		if !st.RestrictsClient(client) {
+		if !topology.RestrictsClient(st, client) {
 			hasFullAccess[state.App{Group: intent.ClientGroup(client), Name: client.ClientSpec().App}] = true
-		} else if !st.HasAllowClientRule(client.Path) {
+		} else if !topology.HasAllowClientRule(st, client.Path) {
 			continue
 		}
 		clients = append(clients, client)
@@ -52,7 +53,7 @@ func SharedAccounts(st *state.State, svc *intent.Object) (shared []SharedAccount
 
 // shareTrustDomain reports whether two apps are placed in a common trust domain.
 func shareTrustDomain(st *state.State, a, b state.App) bool {
-	ours, theirs := st.ClustersOfApp(a.Group, a.Name), st.ClustersOfApp(b.Group, b.Name)
+	ours, theirs := topology.ClustersOfApp(st, a.Group, a.Name), topology.ClustersOfApp(st, b.Group, b.Name)
 	if state.HaveCommonCluster(ours, theirs) {
 		return true
 	}

@@ -7,6 +7,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A SidecarScope lists the hosts that a namespace's proxies are configured with. It applies to all workloads in
@@ -27,7 +28,7 @@ func planSidecarScope(st *state.State, group, cluster *intent.Object, out *repor
 		return nil
 	}
 	var origins []intent.Path
-	for _, g := range st.GroupsInNamespace(namespace, cluster.Path) {
+	for _, g := range topology.GroupsInNamespace(st, namespace, cluster.Path) {
 		if g.GroupSpec().SidecarScope {
 			origins = append(origins, g.Path)
 		}
@@ -37,7 +38,7 @@ func planSidecarScope(st *state.State, group, cluster *intent.Object, out *repor
 	s.addPeerServices()
 	s.addExternalServices()
 	scope := &SidecarScope{Hosts: s.hosts, Origins: origins}
-	for o := range st.ResourcesIn("networking.istio.io", "ServiceEntry", namespace) {
+	for o := range topology.ResourcesIn(st, "networking.istio.io", "ServiceEntry", namespace) {
 		if Concerns(st, o, cluster) {
 			scope.ServiceEntries = append(scope.ServiceEntries, IstioResource(st, o))
 		}
@@ -66,7 +67,7 @@ func (s *sidecarHosts) add(namespace, host string) {
 // intent generates must be added here.
 func (s *sidecarHosts) addServices() {
 	seen := map[intent.Path]bool{}
-	for _, client := range s.state.ClientsInNamespace(s.namespace, s.cluster.Path) {
+	for _, client := range topology.ClientsInNamespace(s.state, s.namespace, s.cluster.Path) {
 		if in := client.Path.Service(); !seen[in] {
 			seen[in] = true
 			s.addService(s.state.Get(in))
@@ -77,12 +78,12 @@ func (s *sidecarHosts) addServices() {
 // addPeerServices adds the Kubernetes names of the namespace's services whose pods may call each other. A proxy
 // sends plaintext to an unknown host, and the peer would refuse such a call.
 func (s *sidecarHosts) addPeerServices() {
-	for _, group := range s.state.GroupsInNamespace(s.namespace, s.cluster.Path) {
+	for _, group := range topology.GroupsInNamespace(s.state, s.namespace, s.cluster.Path) {
 		for svc := range s.state.List(intent.KindService, group.Path) {
 			spec := svc.ServiceSpec()
 			isProtected := spec.HasSidecar() && intent.RestrictsCallers(svc)
-			isProtectedHere := isProtected && s.state.IsAppOnCluster(group.Path, spec.App, s.cluster)
-			if isProtectedHere && s.state.PeerAccessOf(svc).IsAllowed {
+			isProtectedHere := isProtected && topology.IsAppOnCluster(s.state, group.Path, spec.App, s.cluster)
+			if isProtectedHere && topology.PeerAccessOf(s.state, svc).IsAllowed {
 				s.add(s.namespace, spec.ServiceName+"."+s.namespace+".svc."+s.cluster.ClusterSpec().ClusterDomain)
 			}
 		}
@@ -92,11 +93,11 @@ func (s *sidecarHosts) addPeerServices() {
 // addService adds the names that callers on this cluster use to reach svc: its global name and its Kubernetes
 // name. On a cluster that does not run the service, the Kubernetes name is the [Service.Alias].
 func (s *sidecarHosts) addService(svc *intent.Object) {
-	servers := s.state.Visibility(svc).ServersFor(s.cluster.Path)
+	servers := topology.VisibilityOf(s.state, svc).ServersFor(s.cluster.Path)
 	if len(servers) == 0 {
 		return
 	}
-	spec := intent.MergeServiceSpecs(s.state.IntentsOfService(svc))
+	spec := intent.MergeServiceSpecs(topology.IntentsOfService(s.state, svc))
 	namespace := s.state.Namespace(svc.Path)
 	host := s.state.Host(svc)
 	kubernetesHost := spec.ServiceName + "." + namespace + ".svc." + s.cluster.ClusterSpec().ClusterDomain
@@ -134,7 +135,7 @@ func (s *sidecarHosts) addService(svc *intent.Object) {
 // addExternalServices adds the services outside the mesh that apps in the namespace may call. An egress
 // gateway's host need not be added, because the service's entry points to the gateway.
 func (s *sidecarHosts) addExternalServices() {
-	for _, group := range s.state.GroupsInNamespace(s.namespace, s.cluster.Path) {
+	for _, group := range topology.GroupsInNamespace(s.state, s.namespace, s.cluster.Path) {
 		for o := range s.state.List(intent.KindExternalService, group.Path) {
 			if !Concerns(s.state, o, s.cluster) {
 				continue

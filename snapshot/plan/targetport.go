@@ -6,7 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
 )
 
 // Policies match pod ports, and the app's own Service determines which pod port each service port maps to.

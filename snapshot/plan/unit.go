@@ -5,8 +5,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // UnitKinds lists the kinds of intents for which objects are generated: a service with all its child intents,
@@ -25,15 +26,15 @@ func UnitClusters(st *state.State, unit *intent.Object) []intent.Path {
 	case *intent.GroupSpec:
 		return GroupClusters(st, unit)
 	case *v1.ExternalServiceSpec:
-		return st.ExternalServiceClusters(unit)
+		return topology.ExternalServiceClusters(st, unit)
 	case *intent.IstioResourceSpec:
 		return st.SelectClusters(spec.Clusters)
 	case *v1.GeneratorResultSpec:
 		return []intent.Path{unit.Path.ResultCluster()}
 	case *intent.DrainingRouteSpec:
-		return st.FormerServers(spec)
+		return topology.FormerServers(st, spec)
 	}
-	return st.ServiceClusters(unit)
+	return topology.ServiceClusters(st, unit)
 }
 
 // GroupClusters lists the clusters on which a group's apps run, in path order.
@@ -56,12 +57,13 @@ func Concerns(st *state.State, unit, cluster *intent.Object) bool {
 	case *intent.IstioResourceSpec:
 		return spec.Clusters.Includes(cluster)
 	case *intent.DrainingRouteSpec:
-		return slices.Contains(st.FormerServers(spec), cluster.Path)
+		return slices.Contains(topology.FormerServers(st, spec), cluster.Path)
 	case *v1.ExternalServiceSpec:
-		return st.IsAppOnCluster(unit.Path.Group(), spec.App, cluster)
+		return topology.IsAppOnCluster(st, unit.Path.Group(), spec.App, cluster)
 	case *v1.ServiceSpec:
-		isCalled := func(in *intent.Object) bool { return len(st.ClientsOn(in.Path, cluster)) > 0 }
-		return st.IsAppOnCluster(unit.Path.Group(), spec.App, cluster) || slices.ContainsFunc(st.IntentsOfService(unit), isCalled)
+		isCalled := func(in *intent.Object) bool { return len(topology.ClientsOn(st, in.Path, cluster)) > 0 }
+		return topology.IsAppOnCluster(st, unit.Path.Group(), spec.App, cluster) ||
+			slices.ContainsFunc(topology.IntentsOfService(st, unit), isCalled)
 	}
 	return unit.Path.ResultCluster() == cluster.Path
 }
@@ -76,7 +78,7 @@ func ClusterUnits(st *state.State, cluster intent.Path) []intent.Path {
 	var units []intent.Path
 	var groups []*intent.Object
 	here := map[intent.Path]map[string]bool{} // apps, by group
-	for o := range st.SelectingCluster(cluster) {
+	for o := range topology.SelectingCluster(st, cluster) {
 		switch spec := o.Spec.(type) {
 		case *intent.IstioResourceSpec:
 			units = append(units, o.Path)
@@ -115,14 +117,14 @@ func ClusterUnits(st *state.State, cluster intent.Path) []intent.Path {
 		}
 	}
 	for in := range called {
-		for _, o := range st.IntentsOfService(st.Get(in)) {
+		for _, o := range topology.IntentsOfService(st, st.Get(in)) {
 			units = append(units, o.Path)
 		}
 	}
-	for o := range st.GeneratorResults(cluster) {
+	for o := range topology.GeneratorResults(st, cluster) {
 		units = append(units, o.Path)
 	}
-	for p := range st.DrainingRoutesWithServer(cluster) {
+	for p := range topology.DrainingRoutesWithServer(st, cluster) {
 		if Concerns(st, st.Get(p), record) {
 			units = append(units, p)
 		}
@@ -168,7 +170,7 @@ func unitsWithObjectsOf(st *state.State, p intent.Path) []*intent.Object {
 	units := UnitsAt(st, p)
 	for _, unit := range units {
 		if unit.Kind() == intent.KindService {
-			units = append(units, st.DrainingRoutes(unit)...)
+			units = append(units, topology.DrainingRoutes(st, unit)...)
 		}
 	}
 	return units
@@ -199,7 +201,7 @@ func OwnerOf(st *state.State, unit, cluster *intent.Object) intent.Path {
 	case *v1.ExternalServiceSpec:
 		return newExternalService(st, unit, cluster).Calls[0].Path
 	case *v1.ServiceSpec:
-		return st.IntentsOfService(unit)[0].Path
+		return topology.IntentsOfService(st, unit)[0].Path
 	}
 	return unit.Path
 }

@@ -8,9 +8,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
 // A VirtualHost describes the requests for some external hosts that belong to one service. Istio concatenates the
@@ -89,8 +90,8 @@ func planVirtualHosts(p *service, x *Ingress, e *v1.Exposure, out *report) {
 
 // localServicesOfHost returns the services that share host on this cluster, and reports the paths that none of them serves.
 func localServicesOfHost(p *service, host string, out *report) []*intent.Object {
-	all := p.state.ServicesOfHost(p.intent, host)
-	local := p.state.ServicesOfHostOn(p.intent, host, p.cluster)
+	all := topology.ServicesOfHost(p.state, p.intent, host)
+	local := topology.ServicesOfHostOn(p.state, p.intent, host, p.cluster)
 	if len(local) == len(all) {
 		return local
 	}
@@ -113,11 +114,11 @@ func localServicesOfHost(p *service, host string, out *report) []*intent.Object 
 // That service also generates the Secret.
 func planHTTPSServer(p *service, x *Ingress) (owner intent.Path) {
 	s := &x.Server
-	for in := range p.state.ServicesWithCertificateOf(p.intent) {
+	for in := range topology.ServicesWithCertificateOf(p.state, p.intent) {
 		hosts := p.state.ExternalHosts(in)
 		hasOtherHosts := !slices.Equal(hosts, x.Hosts[:1])
 		isRelevant := owner == "" || owner == p.intent.Path || hasOtherHosts
-		if !isRelevant || !p.state.IsExposedOn(in, p.cluster) {
+		if !isRelevant || !topology.IsExposedOn(p.state, in, p.cluster) {
 			continue
 		}
 		owner = cmp.Or(owner, in.Path)
@@ -139,7 +140,7 @@ func planHTTPSServer(p *service, x *Ingress) (owner intent.Path) {
 // longerPrefixes returns the path prefixes below the service's own prefix that belong to other services with host.
 func longerPrefixes(p *service, host string) (prefixes []string) {
 	parent := p.spec.PathPrefix() + "/"
-	for _, other := range p.state.ServicesOfHost(p.intent, host) {
+	for _, other := range topology.ServicesOfHost(p.state, p.intent, host) {
 		if prefix := pathPrefixOf(other); strings.HasPrefix(prefix, parent) {
 			prefixes = append(prefixes, prefix)
 		}

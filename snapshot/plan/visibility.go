@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // callersOf returns the clusters from which client c may reach the service on this cluster. It is computed on
@@ -21,13 +22,13 @@ func (p *service) isOutOfScope(c *Client) bool {
 		return false
 	}
 
-	isPlaced := len(p.state.ClientClusters(p.state.Get(c.Path))) > 0
+	isPlaced := len(topology.ClientClusters(p.state, p.state.Get(c.Path))) > 0
 	return isPlaced && len(p.callersOf(c)) == 0
 }
 
 // runsOn reports whether the service runs on cluster, regardless of scope.
 func (p *service) runsOn(cluster intent.Path) bool {
-	_, ok := slices.BinarySearch(p.state.ServerClusters(p.intent), cluster)
+	_, ok := slices.BinarySearch(topology.ServerClusters(p.state, p.intent), cluster)
 	return ok
 }
 

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
@@ -58,7 +59,7 @@ func IsL4Condition(key string) bool { return slices.Contains(ztunnelKeys, key) }
 // because of a conflict.
 func UsedWaypoint(st *state.State, unit, cluster *intent.Object) string {
 	name := WaypointOf(st, unit, cluster)
-	if name == "" || st.IsLeftOut(unit, state.ServicePart, cluster.Path) {
+	if name == "" || topology.IsLeftOut(st, unit, topology.ServicePart, cluster.Path) {
 		return ""
 	}
 	return name
@@ -71,7 +72,7 @@ func WaypointOf(st *state.State, unit, cluster *intent.Object) string {
 		return ""
 	}
 	group := unit.Path.Group()
-	isNeeded := ServedPlane(st, unit, cluster).HasZtunnel() && st.IsAppOnCluster(group, spec.App, cluster) &&
+	isNeeded := ServedPlane(st, unit, cluster).HasZtunnel() && topology.IsAppOnCluster(st, group, spec.App, cluster) &&
 		slices.ContainsFunc(append(overlappingServices(st, unit, cluster.Path), unit), func(o *intent.Object) bool {
 			return NeedsL7(st, o)
 		})
@@ -92,7 +93,7 @@ func NeedsL7(st *state.State, svc *intent.Object) bool {
 	if checksRemoteIP(st, svc) {
 		return true
 	}
-	for range st.RoutingRules(svc.Path) {
+	for range topology.RoutingRules(st, svc.Path) {
 		return true
 	}
 	for o := range st.List(intent.KindClientRule, svc.Path) {

@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Store is the replicated store.
@@ -77,7 +78,7 @@ func (c *Controller) check(ctx context.Context) {
 	var ops []intent.Op
 	awaited := c.config.Delivery.Awaited(ctx, st)
 	for o := range st.List(intent.KindDrainingRoute, "") {
-		_, until := st.DrainingRouteWait(o)
+		_, until := topology.DrainingRouteWait(st, o)
 		if until.IsZero() {
 			continue
 		}
@@ -106,7 +107,7 @@ func (c *Controller) check(ctx context.Context) {
 // update checks whether the callers of the draining route o have acknowledged the change. As long as one known
 // caller has not, it checks only that caller.
 func (p progress) update(st *state.State, o *intent.Object, awaited delivery.AwaitedFunc, now time.Time) progress {
-	callers := st.DrainingRouteCallers(o.DrainingRouteSpec())
+	callers := topology.DrainingRouteCallers(st, o.DrainingRouteSpec())
 	if _, isCaller := slices.BinarySearch(callers, p.awaited); isCaller && len(awaited(o, p.awaited)) > 0 {
 		return p
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Decision is the next action of a rollout.
@@ -38,7 +39,7 @@ func decideFromStates(st *state.State, r *intent.RolloutSpec, states map[string]
 		return Decision{waves.Abort, reason}
 	}
 	if names := degraded(r, states); len(names) > 0 {
-		return wait("waiting for %s to recover: %s", st.DescribeClusterNames(names), states[names[0]].Message)
+		return wait("waiting for %s to recover: %s", topology.DescribeClusterNames(st, names), states[names[0]].Message)
 	}
 	if p.Phase == waves.Progressing {
 		return decideStep(st, r, states)
@@ -153,7 +154,7 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	s := &r.Strategy
 	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.Progressing], states); len(servers) > 0 {
-		return wait("waiting for %s, which clients on other clusters depend on", st.DescribeClusterNames(servers))
+		return wait("waiting for %s, which clients on other clusters depend on", topology.DescribeClusterNames(st, servers))
 	}
 	// Until at least one cluster has acknowledged the change, there is no evidence that it works.
 	isTested := slices.ContainsFunc(p.Steps[:p.Reached], func(reached waves.Step) bool {
@@ -166,9 +167,10 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	switch {
 	case len(p.Steps) == 1 && !isTested && haveStayedOffline(missing, states, s):
 		return Decision{waves.Complete, fmt.Sprintf(
-			"the rollout ends without an acknowledgment from %s, because it holds back no other cluster", st.DescribeClusterNames(missing))}
+			"the rollout ends without an acknowledgment from %s, because it holds back no other cluster",
+			topology.DescribeClusterNames(st, missing))}
 	case len(awaited) > 0:
-		return wait("waiting for %s", st.DescribeClusterNames(awaited))
+		return wait("waiting for %s", topology.DescribeClusterNames(st, awaited))
 	case !isTested && len(missing) == 0 && p.Events[len(p.Events)-1].Action == waves.Resume:
 		return Decision{waves.Promote, fmt.Sprintf("wave %d has no clusters left", step.Wave)}
 	case !isTested && len(missing) == 0:
@@ -181,13 +183,13 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	case len(missing) > 0:
 		return Decision{
 			waves.Promote,
-			fmt.Sprintf("wave %d continues without %s", step.Wave, st.DescribeClusterNames(missing)) +
+			fmt.Sprintf("wave %d continues without %s", step.Wave, topology.DescribeClusterNames(st, missing)) +
 				describeEvidence(st, step.Clusters, states),
 		}
 	}
 	return Decision{
 		waves.Promote,
-		st.DescribeClusterNames(step.Clusters) + " acknowledged the change" + describeEvidence(st, step.Clusters, states),
+		topology.DescribeClusterNames(st, step.Clusters) + " acknowledged the change" + describeEvidence(st, step.Clusters, states),
 	}
 }
 
@@ -219,7 +221,7 @@ func describeEvidence(st *state.State, names []string, states map[string]Cluster
 	for _, evidence := range slices.Sorted(maps.Keys(byEvidence)) {
 		part := string(evidence)
 		if clusters := byEvidence[evidence]; len(clusters) < len(names) {
-			part += " on " + st.DescribeClusterNames(clusters)
+			part += " on " + topology.DescribeClusterNames(st, clusters)
 		}
 		parts = append(parts, part)
 	}
@@ -230,7 +232,7 @@ func describeEvidence(st *state.State, names []string, states map[string]Cluster
 func decideRollback(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.RollingBack], states); len(servers) > 0 {
-		return wait("waiting for %s to roll back, which clients on other clusters depend on", st.DescribeClusterNames(servers))
+		return wait("waiting for %s to roll back, which clients on other clusters depend on", topology.DescribeClusterNames(st, servers))
 	}
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
@@ -238,11 +240,11 @@ func decideRollback(st *state.State, r *intent.RolloutSpec, states map[string]Cl
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("waiting for %s to roll back", st.DescribeClusterNames(awaited))
+		return wait("waiting for %s to roll back", topology.DescribeClusterNames(st, awaited))
 	case len(missing) > 0:
-		return Decision{waves.Promote, "the rollback continues without " + st.DescribeClusterNames(missing)}
+		return Decision{waves.Promote, "the rollback continues without " + topology.DescribeClusterNames(st, missing)}
 	}
-	return Decision{waves.Promote, st.DescribeClusterNames(step.Clusters) + " rolled back"}
+	return Decision{waves.Promote, topology.DescribeClusterNames(st, step.Clusters) + " rolled back"}
 }
 
 // unconfirmed returns the clusters in names that are not in sync. It skips deleted and quarantined clusters,

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
@@ -32,14 +33,14 @@ func CheckFirstCanary(d *diff.Diff, steps []waves.Step) error {
 		if len(held) > 0 {
 			return intent.Errorf(intent.Invalid,
 				"%s has no route that sends all calls to its current version, so the callers that the rollout holds back (%s) would reach the new version's pods without a limit: first apply a route without match whose split has only the current version, and run `meshwright wait %[1]s`; then deploy the new version, and roll out this change",
-				document.Name(unit), d.Old.DescribeClusterNames(intent.ClusterNames(held)))
+				document.Name(unit), topology.DescribeClusterNames(d.Old, intent.ClusterNames(held)))
 		}
 	}
 	return nil
 }
 
 func routesAllCallsToVersions(st *state.State, service *intent.Object) bool {
-	route := st.CatchAllRoute(st.IntentsOfService(service))
+	route := topology.CatchAllRoute(st, topology.IntentsOfService(st, service))
 	if route == nil {
 		return false
 	}
@@ -50,7 +51,7 @@ func routesAllCallsToVersions(st *state.State, service *intent.Object) bool {
 // routedVersions returns the labels of the versions to which a service's routes send or mirror calls.
 func routedVersions(st *state.State, service *intent.Object) sets.Set[string] {
 	versions := sets.New[string]()
-	for route := range st.RulesOfService(service) {
+	for route := range topology.RulesOfService(st, service) {
 		spec := route.RouteSpec()
 		for _, s := range spec.Split {
 			if s.Version != nil {
@@ -67,12 +68,12 @@ func routedVersions(st *state.State, service *intent.Object) sets.Set[string] {
 // callingClusters returns the clusters of a service's clients, and its own clusters if callers there need not be clients.
 func callingClusters(st *state.State, service *intent.Object) []intent.Path {
 	var lists [][]intent.Path
-	for _, in := range st.IntentsOfService(service) {
+	for _, in := range topology.IntentsOfService(st, service) {
 		if in.ServiceSpec().IsExposed() || !intent.RestrictsCallers(in) {
-			lists = append(lists, st.ServerClusters(in))
+			lists = append(lists, topology.ServerClusters(st, in))
 		}
 		for client := range st.List(intent.KindClient, in.Path) {
-			lists = append(lists, st.ClientClusters(client))
+			lists = append(lists, topology.ClientClusters(st, client))
 		}
 	}
 	return slices.Clone(state.UniteClusters(lists...))

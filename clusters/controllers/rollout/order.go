@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
@@ -86,7 +87,7 @@ func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]in
 			return nil, intent.Errorf(intent.Invalid,
 				"%s and %s are in different waves, and calls to %s would fail regardless of which cluster receives the change first: "+
 					"roll out the additions first and the removals afterward, or put %s in the same wave", e.client.clusters[0],
-				e.server.clusters[0], e.Host, st.DescribeClusterNames(a.clusters))
+				e.server.clusters[0], e.Host, topology.DescribeClusterNames(st, a.clusters))
 		}
 		if _, isKnown := a.after[b]; a != b && !isKnown {
 			a.after[b] = e.IsAdded
@@ -247,10 +248,11 @@ func (o *order) warnings(st *state.State) (out []warning.Warning) {
 	const risk = " and receive the change together: calls between them may fail until all of them have it"
 	if len(circles) > response.MaxNamedClusters {
 		out = append(out, warning.New(warning.NoSafeOrder, "",
-			fmt.Sprintf("%s depend on each other in %d groups,%s", st.DescribeClusterNames(slices.Concat(circles...)), len(circles), risk)))
+			fmt.Sprintf("%s depend on each other in %d groups,%s",
+				topology.DescribeClusterNames(st, slices.Concat(circles...)), len(circles), risk)))
 	} else {
 		for _, names := range circles {
-			out = append(out, warning.New(warning.NoSafeOrder, "", st.DescribeClusterNames(names)+" depend on each other"+risk))
+			out = append(out, warning.New(warning.NoSafeOrder, "", topology.DescribeClusterNames(st, names)+" depend on each other"+risk))
 		}
 	}
 	slices.SortFunc(out, func(a, b warning.Warning) int { return strings.Compare(a.Message, b.Message) })

@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/admission"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
@@ -97,7 +98,7 @@ func drainingServers(st *state.State, units []intent.Path) (clusters []intent.Pa
 		if service == nil || unit.Kind() != intent.KindService {
 			continue
 		}
-		for _, route := range st.DrainingRoutes(service) {
+		for _, route := range topology.DrainingRoutes(st, service) {
 			clusters = append(clusters, route.DrainingRouteSpec().Servers...)
 		}
 	}
@@ -137,7 +138,7 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	steps, warnings, err = change.order(old, chosen)
 	if err == nil && steps[0].Wave > 1 {
 		return nil, nil, intent.Errorf(intent.Invalid, "no cluster in the first wave can safely receive the change first: choose from %s",
-			old.DescribeClusterNames(steps[0].Clusters))
+			topology.DescribeClusterNames(old, steps[0].Clusters))
 	}
 	return steps, warnings, err
 }

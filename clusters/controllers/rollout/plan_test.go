@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
@@ -176,7 +177,7 @@ func TestPlanWhileDraining(t *testing.T) {
 				t.Fatal(err)
 			}
 			store.MustApply(t, serveOn(away))
-			draining := store.State().DrainingRoutes(store.State().Get(fleettest.ServicePath(0, 0)))[0].Path
+			draining := topology.DrainingRoutes(store.State(), store.State().Get(fleettest.ServicePath(0, 0)))[0].Path
 
 			rollout := start(t, store, firstWave("c1"), serveOn(0))
 			store.MustApply(t, fleettest.RemoveOp(draining))

@@ -19,6 +19,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/parse"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
@@ -290,7 +291,7 @@ func locateWarning(st *state.State, d parse.Item, w lint.Warning) warning.Warnin
 
 	subject := d.Place.Violation(pointer, "").Position.String() + ": " + document.Name(w.Intent)
 	if len(w.Clusters) > 0 {
-		subject += " on " + st.DescribeClusters(w.Clusters)
+		subject += " on " + topology.DescribeClusters(st, w.Clusters)
 	}
 	return warning.New(w.Name, w.Intent, w.Message+advice).WithSubject(subject)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -241,7 +242,8 @@ func describeUnreachable(st *state.State, service *intent.Object) (out []string)
 	for _, clusters := range plan.ClassesOf(st, service, plan.RoutingPart).Partition(st, plan.UnitClusters(st, service)) {
 		for _, p := range plan.BuildParts(st, service, st.Get(clusters[0]), plan.RoutingPart).Problems {
 			if p.Name == warning.ServiceUnreachable {
-				out = append(out, fmt.Sprintf("cluster %s, %s: %s", st.DescribeClusters(clusters), document.Name(p.Intent), p.Message))
+				out = append(out, fmt.Sprintf("cluster %s, %s: %s",
+					topology.DescribeClusters(st, clusters), document.Name(p.Intent), p.Message))
 			}
 		}
 	}
@@ -256,5 +258,5 @@ func incompleteError(group intent.Path, failures []string) error {
 // awaitsMigration reports whether part of a service's configuration is omitted because the other group in a
 // migration takes precedence.
 func awaitsMigration(st *state.State, service intent.Path) bool {
-	return slices.ContainsFunc(st.Conflicts(st.Get(service)), func(c state.Conflict) bool { return c.IsMigration && c.IsLost })
+	return slices.ContainsFunc(topology.Conflicts(st, st.Get(service)), func(c topology.Conflict) bool { return c.IsMigration && c.IsLost })
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // getAuditedCalls summarizes the audited calls to a group's apps on all clusters.
@@ -72,10 +73,10 @@ func auditingClusters(st *state.State, group intent.Path) (clusters []intent.Pat
 		if !service.ServiceSpec().IsAudited() {
 			continue
 		}
-		servers := st.ServerClusters(service)
+		servers := topology.ServerClusters(st, service)
 		clusters = state.UniteClusters(clusters, servers)
 		for _, cluster := range servers {
-			if st.MayUseAmbient() && st.DataPlane(group, service.ServiceSpec().App, st.Get(cluster)).HasZtunnel() {
+			if st.MayUseAmbient() && topology.DataPlane(st, group, service.ServiceSpec().App, st.Get(cluster)).HasZtunnel() {
 				withoutSidecars.Insert(cluster)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
@@ -59,7 +60,7 @@ func SharedDomainWarnings(st *state.State, record *intent.Object) []warning.Warn
 		return []warning.Warning{
 			warning.New(warning.TrustDomainShared, record.Path,
 				fmt.Sprintf("the cluster shares trust domain %s with %s, so services can't distinguish its workloads from theirs, and continue to allow its calls",
-					domain, st.DescribeClusterNames(intent.ClusterNames(twins)))),
+					domain, topology.DescribeClusterNames(st, intent.ClusterNames(twins)))),
 		}
 	case domain == intent.IstioTrustDomain:
 		return []warning.Warning{warning.New(warning.TrustDomainShared, record.Path,

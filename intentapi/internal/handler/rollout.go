@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // DescribeRollout returns the API representation of a rollout. states holds the states of its clusters, and may
@@ -49,7 +50,7 @@ func groupSteps(
 		step.Clusters = nil
 		step.Required = maps.Clone(step.Required)
 		for _, c := range order {
-			for _, name := range st.NameClusters(groups, intent.ClusterPaths(byState[c])) {
+			for _, name := range topology.NameClusters(st, groups, intent.ClusterPaths(byState[c])) {
 				step.Clusters = append(step.Clusters, name)
 				if c.Sync.State != "" {
 					named[name] = c
@@ -58,7 +59,7 @@ func groupSteps(
 		}
 		slices.SortFunc(step.Clusters, natural.Compare)
 		for _, phase := range slices.Sorted(maps.Keys(step.Required)) {
-			step.Required[phase] = st.NameClusters(groups, intent.ClusterPaths(step.Required[phase]))
+			step.Required[phase] = topology.NameClusters(st, groups, intent.ClusterPaths(step.Required[phase]))
 		}
 	}
 	return steps, named

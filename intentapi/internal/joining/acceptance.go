@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/handler"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // acceptTimeline lets the selected clusters' agents resume paused updates, even if that deletes or reverts
@@ -57,7 +58,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 		answer.Revision = done.Revision
 		warnings = warning.Strings(done.Warnings) // they describe the whole store, so the last batch has the current ones
 	}
-	answer.Clusters = r.State.NameClusters(&answer.ClusterGroups, clusters)
+	answer.Clusters = topology.NameClusters(r.State, &answer.ClusterGroups, clusters)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: warnings}, nil
 }
 
@@ -142,7 +143,7 @@ func (r *request) admissionConsent() (isConfirmed bool, readmitted []string, err
 // without the admin's consent, or nil. The agents enforce the consent for quarantined trust domains themselves,
 // because an agent may not have reported its pause yet.
 func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed bool, readmitted []string) *problem.Problem {
-	stolen, _ := st.StolenDomains()
+	stolen, _ := topology.StolenDomains(st)
 	quarantined := map[string][]intent.Path{}
 	admitted := map[string][]intent.Path{}
 	for _, cluster := range clusters {
@@ -166,10 +167,10 @@ func unconfirmedAdmissions(st *state.State, clusters []intent.Path, isConfirmed 
 	var lines []string
 	for _, domain := range slices.Sorted(maps.Keys(quarantined)) {
 		lines = append(lines, fmt.Sprintf("%s would admit the trust domain %s, whose quarantine this store has lost",
-			st.DescribeClusters(quarantined[domain]), domain))
+			topology.DescribeClusters(st, quarantined[domain]), domain))
 	}
 	for _, identity := range slices.Sorted(maps.Keys(admitted)) {
-		lines = append(lines, st.DescribeClusters(admitted[identity])+" would admit "+identity)
+		lines = append(lines, topology.DescribeClusters(st, admitted[identity])+" would admit "+identity)
 	}
 	lines = abbrev.List(lines, maxListedAdmissions, ": see the status of each cluster")
 	p := problem.Unconfirmed("the updates would admit callers that these clusters now refuse: revoke the callers again, or confirm with --confirm or ?confirm=true",

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // exposedKeys lists the private keys of all intents whose apps have run on cluster, as far back as the history
@@ -74,9 +75,9 @@ func intentsWithKeysOn(st *state.State, cluster intent.Path) (out []*intent.Obje
 	if st.Get(cluster) == nil {
 		return nil
 	}
-	for group := range st.SelectingCluster(cluster) {
+	for group := range topology.SelectingCluster(st, cluster) {
 		add := func(o *intent.Object, app string) {
-			if secrets.HasPrivateKey(o) && st.IsAppOnCluster(group.Path, app, st.Get(cluster)) {
+			if secrets.HasPrivateKey(o) && topology.IsAppOnCluster(st, group.Path, app, st.Get(cluster)) {
 				out = append(out, o)
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // listJoinRequests returns the pending and the denied join requests.
@@ -42,10 +43,10 @@ func (r *request) approvalOps(p intent.Path, canReplace bool) ([]intent.Op, erro
 	if token != nil {
 		domain := token.Cluster(cluster.Name()).ClusterSpec().TrustDomain
 		const unavailable = "the shared token's script would install trust domain %s, which %s; use `meshwright cluster add %s` instead"
-		switch isTaken := r.State.HasTrustDomain(domain); {
+		switch isTaken := topology.HasTrustDomain(r.State, domain); {
 		case isTaken && r.State.Get(cluster) == nil:
 			return nil, intent.Errorf(intent.Conflict, unavailable, domain, "another cluster uses", cluster.ShortClusterName())
-		case !isTaken && r.State.FormerDomain(domain) != nil:
+		case !isTaken && topology.FormerDomain(r.State, domain) != nil:
 			return nil, intent.Errorf(intent.Conflict, unavailable, domain, "is blocked because a previous cluster used it",
 				cluster.ShortClusterName())
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/expiry"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 var errNoMeshCA = intent.Errorf(intent.NotFound, "the hub has no issuing CA: create one with `meshwright admin ca init`")
@@ -98,7 +99,7 @@ func (r *request) advanceRotation(otherwise string, isNext func(*intent.MeshCASp
 		for reason, clusters := range meshca.Blockers(r.State, settledBefore) {
 			clusters = slices.DeleteFunc(clusters, func(c intent.Path) bool { return isLeftBehind[c] })
 			if len(clusters) > 0 {
-				waits = append(waits, r.State.DescribeClusterNames(intent.ClusterNames(clusters))+" ("+reason+")")
+				waits = append(waits, topology.DescribeClusterNames(r.State, intent.ClusterNames(clusters))+" ("+reason+")")
 			}
 		}
 		if len(waits) > 0 {
@@ -169,7 +170,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 	blockers := meshca.Blockers(st, now.Add(-meshca.PodCertificateLifetime))
 	for _, reason := range slices.Sorted(maps.Keys(blockers)) {
 		out.Blockers = append(out.Blockers, response.RotationBlocker{
-			Clusters: st.NameClusters(&out.ClusterGroups, blockers[reason]),
+			Clusters: topology.NameClusters(st, &out.ClusterGroups, blockers[reason]),
 			Reason:   reason,
 		})
 	}
@@ -185,7 +186,7 @@ func describeMeshCA(st *state.State, now time.Time) response.MeshCA {
 		}
 	}
 	if len(undecided) > 0 {
-		names := st.DescribeClusterNames(intent.ClusterNames(undecided))
+		names := topology.DescribeClusterNames(st, intent.ClusterNames(undecided))
 		out.Warnings = append(out.Warnings, warning.New(warning.MeshCANotIssued, "", "the hub does not issue the mesh CA for "+names+"; set `meshCA: hub` in the cluster record to change that, or `meshCA: cluster` to silence this warning"))
 	}
 	return out

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // quarantineCluster quarantines a cluster. The write is not delayed by validation, confirmation or other writes.
@@ -56,7 +57,7 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 				fmt.Sprintf("the list of TLS private keys may be incomplete, because the history contains the cluster's configuration only from revision %s onward; also replace the keys of services that ran there earlier",
 					since)))
 	}
-	answer.Unacknowledged = st.NameClusters(&answer.ClusterGroups, r.Delivery.UnacknowledgedQuarantine(r.Context, st, record))
+	answer.Unacknowledged = topology.NameClusters(st, &answer.ClusterGroups, r.Delivery.UnacknowledgedQuarantine(r.Context, st, record))
 	answer.Warnings = append(answer.Warnings, done.Warnings...)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
@@ -155,7 +156,7 @@ func quarantineGaps(st *state.State, record *intent.Object) []warning.Warning {
 	if len(holding) > 0 {
 		gaps = append(gaps, warning.New(warning.UpdatesPaused, "",
 			fmt.Sprintf("the quarantine does not reach %s, where updates are paused; see `meshwright cluster resume --help`",
-				st.DescribeClusterNames(intent.ClusterNames(holding)))))
+				topology.DescribeClusterNames(st, intent.ClusterNames(holding)))))
 	}
 	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
 		gaps = append(gaps, warning.New(warning.DNSRecordsRemain, record.Path,

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
@@ -73,7 +74,7 @@ func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 		}
 	}
 	for i := range out.Findings {
-		out.Findings[i].Clusters = r.State.NameClusters(&out.ClusterGroups, slices.Compact(having[i]))
+		out.Findings[i].Clusters = topology.NameClusters(r.State, &out.ClusterGroups, slices.Compact(having[i]))
 	}
 	slices.SortStableFunc(out.Findings, func(a, b response.Finding) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name),

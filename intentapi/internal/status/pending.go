@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
@@ -62,6 +63,6 @@ func serves(st *state.State, service, server, caller intent.Path) bool {
 	if service.Kind() != intent.KindService || st.Get(service) == nil || st.Get(caller) == nil {
 		return false
 	}
-	_, found := slices.BinarySearch(st.Visibility(st.Get(service)).ServersFor(caller), server)
+	_, found := slices.BinarySearch(topology.VisibilityOf(st, st.Get(service)).ServersFor(caller), server)
 	return found
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // withoutClusters returns a copy of steps that names no clusters.
@@ -79,7 +80,7 @@ func (r *request) observeRollout(o *intent.Object) *response.Rollout {
 		if out.Phase != waves.Superseded {
 			lagging := r.Delivery.Lagging(r.Context, r.State, o)
 			out.LaggingClusters = len(lagging)
-			out.Lagging = r.State.NameClusters(&out.ClusterGroups, lagging)
+			out.Lagging = topology.NameClusters(r.State, &out.ClusterGroups, lagging)
 		}
 		return out
 	}
@@ -89,7 +90,7 @@ func (r *request) observeRollout(o *intent.Object) *response.Rollout {
 	out := handler.DescribeRollout(r.State, o, rollout.WithFailedCalls(states, calls))
 	out.Message = rollout.Explain(r.State, o.RolloutSpec(), states, calls, r.Now())
 	for _, c := range calls[:min(len(calls), maxRolloutCalls)] {
-		c.Clusters = r.State.NameClusters(&out.ClusterGroups, intent.ClusterPaths(c.Clusters))
+		c.Clusters = topology.NameClusters(r.State, &out.ClusterGroups, intent.ClusterPaths(c.Clusters))
 		out.FailedCalls = append(out.FailedCalls, c)
 	}
 	out.Warnings = r.Delivery.Evaluator(r.Context, r.State).RolloutWarnings(o.RolloutSpec())

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
@@ -190,7 +191,7 @@ func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.Inte
 	}
 	if p.Kind() == intent.KindService {
 		out.Warnings = slices.Insert(out.Warnings, 0, r.Delivery.Evaluator(r.Context, r.State).DenialWarnings(r.State.Get(p))...)
-		for _, other := range r.State.IntentsOfService(r.State.Get(p)) {
+		for _, other := range topology.IntentsOfService(r.State, r.State.Get(p)) {
 			if other.Path != p && r.CanRead(other.Path) {
 				out.SameService = append(out.SameService, other.Path)
 			}
@@ -225,7 +226,8 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 	for _, unit := range plan.ClusterUnits(r.State, cluster.Path) {
 		o := r.State.Get(unit)
 		isVisibleService := o.Kind() == intent.KindService && r.CanSee(cluster.Path, unit)
-		if !isVisibleService || !r.State.IsAppOnCluster(unit.Group(), o.ServiceSpec().App, cluster) { // only the service's clients may run there
+		// The cluster may run only the service's clients.
+		if !isVisibleService || !topology.IsAppOnCluster(r.State, unit.Group(), o.ServiceSpec().App, cluster) {
 			continue
 		}
 		for _, host := range r.publishedHosts(o) {

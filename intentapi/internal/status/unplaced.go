@@ -10,6 +10,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/intentapi/internal/handler"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -38,7 +39,7 @@ func unplacedDocuments(st *state.State, documents ...intent.Path) []intent.Path 
 	return slices.DeleteFunc(slices.Clone(documents), func(p intent.Path) bool {
 		switch p.Kind() {
 		case intent.KindService:
-			return len(st.ServerClusters(st.Get(p))) > 0
+			return len(topology.ServerClusters(st, st.Get(p))) > 0
 		case intent.KindIstioResource:
 			return len(plan.UnitClusters(st, st.Get(p))) > 0
 		}
@@ -65,7 +66,7 @@ func describeUnplaced(st *state.State, unplaced []intent.Path) string {
 
 // explainMissingClusters says why an app of a group runs on no cluster, and what to do.
 func explainMissingClusters(st *state.State, group intent.Path, app string) string {
-	if st.HasPlacement(group, app) {
+	if topology.HasPlacement(st, group, app) {
 		return fmt.Sprintf(
 			"the placement of app %s selects no cluster: check its selector, and whether its clusters are quarantined or retired", app)
 	}
@@ -79,7 +80,7 @@ func explainNoEffect(st *state.State, status *response.IntentStatus) string {
 	switch {
 	case len(status.Unplaced) > 0:
 		return describeUnplaced(st, status.Unplaced)
-	case isAppClient && len(st.ClientClusters(o)) == 0:
+	case isAppClient && len(topology.ClientClusters(st, o)) == 0:
 		return "no configuration is generated for the client's calls, because " +
 			explainMissingClusters(st, intent.ClientGroup(o), o.ClientSpec().App)
 	case len(status.Clusters) > 0:

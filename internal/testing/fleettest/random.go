@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Dice returns a random number from 0 to n-1. label identifies the draw in failure reports.
@@ -200,7 +201,7 @@ func (b *FleetBuilder) unique() string {
 
 // server returns a random cluster that runs the current service, as provider/cluster.
 func (b *FleetBuilder) server(label string) string {
-	on := b.Store.State().ClustersOfApp(b.in.Path, "server")
+	on := topology.ClustersOfApp(b.Store.State(), b.in.Path, "server")
 	return on[b.roll(label, len(on))].ClusterName()
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -137,7 +138,8 @@ func closingObstacle(st *state.State, group, cluster *intent.Object) string {
 	isAmbient := func(other *intent.Object) bool {
 		return other.Path != group.Path && plan.UsesAmbient(st, other, cluster)
 	}
-	if group.ClosesNamespace() && slices.ContainsFunc(st.GroupsInNamespace(group.GroupSpec().Namespace, cluster.Path), isAmbient) {
+	if group.ClosesNamespace() &&
+		slices.ContainsFunc(topology.GroupsInNamespace(st, group.GroupSpec().Namespace, cluster.Path), isAmbient) {
 		return "another group in it uses ambient mode"
 	}
 	return plan.ClosingObstacle(st, group, cluster)

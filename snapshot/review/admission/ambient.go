@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -81,7 +82,7 @@ func findGuessedPort(st *state.State, path intent.Path) intent.Path {
 	if service == nil || plan.HasKnownPodPorts(service.ServiceSpec()) {
 		return ""
 	}
-	for _, cluster := range st.RecordsOf(st.ServerClusters(service)) {
+	for _, cluster := range st.RecordsOf(topology.ServerClusters(st, service)) {
 		if plan.ServedPlane(st, service, cluster).HasZtunnel() {
 			return cluster.Path
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -38,7 +39,7 @@ func comparePlacedApps(a, b placedApp) int {
 }
 
 func (n *sidecarNeeds) plane(a placedApp) v1.DataPlane {
-	return n.state.DataPlane(a.group, a.name, n.state.Get(a.cluster))
+	return topology.DataPlane(n.state, a.group, a.name, n.state.Get(a.cluster))
 }
 
 // inheritsPlane reports whether the app's group leaves its data plane to the cluster record.
@@ -80,7 +81,7 @@ func (n *sidecarNeeds) addRejectedCalls(caller *intent.Object, clusters []intent
 		if n.plane(client).HasZtunnel() {
 			n.add(client, "it calls %s in another cluster", service.Path)
 		}
-		servers := n.state.Visibility(service).ServersFor(cluster)
+		servers := topology.VisibilityOf(n.state, service).ServersFor(cluster)
 		hasSidecars := func(on intent.Path) bool { return n.plane(server(on)).HasSidecars() }
 		if n.has(server(servers[0])) || slices.ContainsFunc(servers, hasSidecars) {
 			continue
@@ -113,11 +114,11 @@ func (n *sidecarNeeds) followCalls(units []intent.Path) {
 
 func (n *sidecarNeeds) followCall(client *intent.Object) {
 	service := n.state.Get(client.Path.Service())
-	for _, cluster := range n.state.ClientClusters(client) {
+	for _, cluster := range topology.ClientClusters(n.state, client) {
 		caller := placedApp{intent.ClientGroup(client), client.ClientSpec().App, cluster}
 		server := placedApp{service.Path.Group(), service.ServiceSpec().App, cluster}
 		keepsSidecar := n.has(caller) || !n.plane(caller).HasZtunnel()
-		if keepsSidecar && n.plane(server).HasZtunnel() && n.state.Visibility(service).CanReach(cluster, cluster) {
+		if keepsSidecar && n.plane(server).HasZtunnel() && topology.VisibilityOf(n.state, service).CanReach(cluster, cluster) {
 			n.add(server, "%s has rules for requests, and that client's sidecar would bypass the waypoint that checks them", client.Path)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
@@ -42,13 +43,13 @@ func validateTwins(d *diff.Diff, canRead func(intent.Path) bool) error {
 
 // appsOn returns the apps on a cluster whose data plane matches.
 func appsOn(st *state.State, cluster *intent.Object, matches func(v1.DataPlane) bool) (apps []placedApp) {
-	for o := range st.SelectingCluster(cluster.Path) {
+	for o := range topology.SelectingCluster(st, cluster.Path) {
 		group, ok := o.Spec.(*intent.GroupSpec)
 		if !ok {
 			continue
 		}
 		for i, p := range group.Placements {
-			if matches(state.PlacementPlane(group, i, cluster)) && st.Includes(p.ClusterSelector(), cluster) {
+			if matches(topology.PlacementPlane(group, i, cluster)) && st.Includes(p.ClusterSelector(), cluster) {
 				apps = append(apps, placedApp{o.Path, p.App, cluster.Path})
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -32,11 +33,11 @@ func newUnitScope(p *project, unit *intent.Object) *unitScope {
 	if unit.Kind() != intent.KindService {
 		return s
 	}
-	for _, in := range p.state.IntentsOfService(unit) {
+	for _, in := range topology.IntentsOfService(p.state, unit) {
 		for client := range p.state.List(intent.KindClient, in.Path) {
 			if group := intent.ClientGroup(client); group.Project() != p.path && p.checkConsent(group) == "" {
 				s.callerNamespaces[p.state.Namespace(group)] = true
-				s.callerClusters = append(s.callerClusters, p.state.ClientClusters(client))
+				s.callerClusters = append(s.callerClusters, topology.ClientClusters(p.state, client))
 			}
 		}
 	}
@@ -110,7 +111,7 @@ func (s *unitScope) hasAddress(address string) bool {
 
 	if s.serverAddresses == nil && s.unit.Kind() == intent.KindService {
 		s.serverAddresses = map[string]bool{}
-		for _, server := range st.RecordsOf(st.ServerClusters(s.unit)) {
+		for _, server := range st.RecordsOf(topology.ServerClusters(st, s.unit)) {
 			for _, g := range server.ClusterSpec().Gateways {
 				for _, a := range g.Addresses {
 					s.serverAddresses[strings.TrimSuffix(a, ".")] = true

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -129,9 +130,9 @@ func unitsOf(st *state.State, p intent.Path, listed map[intent.Path]bool) (out [
 		sharing := []*intent.Object{unit}
 		switch unit.Kind() {
 		case intent.KindService:
-			sharing = st.IntentsOfService(unit)
+			sharing = topology.IntentsOfService(st, unit)
 		case intent.KindExternalService:
-			sharing = slices.AppendSeq(sharing, st.ExternalServicesWithSameHost(unit))
+			sharing = slices.AppendSeq(sharing, topology.ExternalServicesWithSameHost(st, unit))
 		}
 		for _, o := range sharing {
 			if !listed[o.Path] && o.Path.Project() == p.Project() {

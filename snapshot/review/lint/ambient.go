@@ -10,6 +10,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
@@ -20,16 +21,16 @@ import (
 
 // ambientFailoverWarnings warns of callers that would fail over with sidecars, and don't in ambient mode.
 func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	visibility := st.Visibility(service)
+	visibility := topology.VisibilityOf(st, service)
 	if scope := visibility.Scope(); !st.MayUseAmbient() || scope == v1.ScopeDefault || scope == v1.ScopeCluster {
 		return nil
 	}
 
 	clients := slices.Collect(st.List(intent.KindClient, service.Path))
 	var called []intent.Path
-	for _, cluster := range st.RecordsOf(st.ServerClusters(service)) {
+	for _, cluster := range st.RecordsOf(topology.ServerClusters(st, service)) {
 		runsHere := func(c *intent.Object) bool {
-			return st.IsAppOnCluster(intent.ClientGroup(c), c.ClientSpec().App, cluster)
+			return topology.IsAppOnCluster(st, intent.ClientGroup(c), c.ClientSpec().App, cluster)
 		}
 		lacksFailover := plan.ServedPlane(st, service, cluster).HasZtunnel() && len(visibility.ServersFor(cluster.Path)) > 1
 		if lacksFailover && slices.ContainsFunc(clients, runsHere) {
@@ -42,7 +43,7 @@ func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Pro
 	return []plan.Problem{
 		plan.NewProblem(warning.AmbientFailoverUnsupported, service.Path,
 			"on %s, clients reach only the instances in their own cluster, because of ambient mode: use sidecars for the service and its clients if calls must fail over",
-			st.DescribeClusters(called)).CausedBy(called[0]),
+			topology.DescribeClusters(st, called)).CausedBy(called[0]),
 	}
 }
 
@@ -56,17 +57,17 @@ func remoteCallerWarnings(st *state.State, service *intent.Object) clusterWarner
 	message := "clients or ingress gateways in other clusters can call only the pods that have sidecars, so their calls fail as the pods move to ambient mode: " +
 		"set dataPlane to sidecar for app " + app + ", or run the service in its callers' clusters"
 	return warnWhere(warning.AmbientRemoteCallsUnsupported, message, func(cluster *intent.Object) bool {
-		if !st.IsAppOnCluster(group, app, cluster) || st.DataPlane(group, app, cluster) != v1.Mixed {
+		if !topology.IsAppOnCluster(st, group, app, cluster) || topology.DataPlane(st, group, app, cluster) != v1.Mixed {
 			return false
 		}
-		s := diff.Generate(st, st.IntentsOfService(service)[0], cluster).Plan.Service
+		s := diff.Generate(st, topology.IntentsOfService(st, service)[0], cluster).Plan.Service
 		return s != nil && s.EastWestGateway != nil
 	})
 }
 
 // isServedByZtunnel reports whether a service has ambient pods or clients in any of its clusters.
 func isServedByZtunnel(st *state.State, service *intent.Object) bool {
-	return st.MayUseAmbient() && slices.ContainsFunc(st.RecordsOf(st.ServerClusters(service)), func(cluster *intent.Object) bool {
+	return st.MayUseAmbient() && slices.ContainsFunc(st.RecordsOf(topology.ServerClusters(st, service)), func(cluster *intent.Object) bool {
 		return plan.ServedPlane(st, service, cluster).HasZtunnel()
 	})
 }
@@ -80,14 +81,14 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 	spec := service.ServiceSpec()
 	group := service.Path.Group()
 	return func(cluster *intent.Object) (out []clusterWarning) {
-		if !st.IsAppOnCluster(group, spec.App, cluster) {
+		if !topology.IsAppOnCluster(st, group, spec.App, cluster) {
 			return nil
 		}
 		if !plan.HasKnownPodPorts(spec) && plan.ServedPlane(st, service, cluster).HasZtunnel() { // caused by a change to the cluster record
 			out = append(out, clusterWarning{warning.TargetPortUnknown, plan.AmbientNeedsTargetPort})
 		}
 
-		plane := st.DataPlane(group, spec.App, cluster)
+		plane := topology.DataPlane(st, group, spec.App, cluster)
 		switch {
 		case !spec.IsInMesh() && plane.HasZtunnel():
 			return []clusterWarning{
@@ -115,7 +116,7 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 
 		t := resource.Types[resource.AuthorizationPolicy]
 		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.ClusterSpec())} {
-			for o := range st.ResourcesIn(t.Group, t.Kind, namespace) {
+			for o := range topology.ResourcesIn(st, t.Group, t.Kind, namespace) {
 				r, violation := generate.Decode(plan.IstioResource(st, o))
 				isDelivered := violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster)
 				if isDelivered && appliesToPods(r, st.PodLabels(service)) {
@@ -182,7 +183,7 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 			case !targets(spec.ServiceName):
 			case !hasWaypoint:
 				out = append(out, clusterWarning{warning.WaypointMissing, "this policy is not enforced, because service " + spec.ServiceName + " has no waypoint: add a route, or a client with allow rules, to the service"})
-			case !targets(naming.Object(st.IntentsOfService(st.Get(path))[0].Path, naming.Main)):
+			case !targets(naming.Object(topology.IntentsOfService(st, st.Get(path))[0].Path, naming.Main)):
 				out = append(out, clusterWarning{
 					warning.WaypointNameBypass,
 					"this policy does not apply to calls that use the global name of service " +
@@ -209,10 +210,10 @@ func limitationWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	}
 	return warnWhere(warning.AmbientResourceUnsupported, limitation, func(cluster *intent.Object) bool {
 		record := cluster.ClusterSpec()
-		groups := st.GroupsInNamespace(r.Namespace, cluster.Path)
+		groups := topology.GroupsInNamespace(st, r.Namespace, cluster.Path)
 		isDefault := len(groups) == 0 && record.DataPlane.HasZtunnel()
 		if r.Namespace == plan.RootNamespace(record) { // it applies to all namespaces
-			groups = slices.Collect(st.SelectingCluster(cluster.Path))
+			groups = slices.Collect(topology.SelectingCluster(st, cluster.Path))
 		}
 		return isDefault || slices.ContainsFunc(groups, func(g *intent.Object) bool { return plan.UsesAmbient(st, g, cluster) })
 	})

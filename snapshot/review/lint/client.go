@@ -7,8 +7,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -16,8 +17,8 @@ func clientPlacementWarnings(st *state.State, service *intent.Object) []plan.Pro
 	var out []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
 		switch app := o.ClientSpec().App; {
-		case len(st.ClientClusters(o)) > 0 || st.IsOutsideClient(o) || o.ClientSpec().IngressGateway:
-		case st.HasPlacement(intent.ClientGroup(o), app):
+		case len(topology.ClientClusters(st, o)) > 0 || topology.IsOutsideClient(st, o) || o.ClientSpec().IngressGateway:
+		case topology.HasPlacement(st, intent.ClientGroup(o), app):
 			out = append(out, plan.NewProblem(warning.NoClusterSelected, o.Path,
 				"the placement of app %s selects no cluster, so no configuration is generated for this client: check the placement's selector, and whether its clusters are quarantined or retired",
 				app))
@@ -38,13 +39,14 @@ func unplacedClientProblem(client *intent.Object) plan.Problem {
 // group may be written later, or by another team, and so may a group whose apps EMCO places.
 func unplacedClients(st *state.State, service *intent.Object) (out []fault) {
 	group := service.Path.Group()
-	if !st.HasPlacement(group, service.ServiceSpec().App) || st.Get(group).GroupSpec().IsLeftToEMCO() {
+	if !topology.HasPlacement(st, group, service.ServiceSpec().App) || st.Get(group).GroupSpec().IsLeftToEMCO() {
 		return nil
 	}
 	for o := range st.List(intent.KindClient, service.Path) {
 		spec := o.ClientSpec()
 		if intent.ClientGroup(o) == group && !spec.IngressGateway && len(spec.CIDRs) == 0 {
-			out = append(out, fault{Problem: unplacedClientProblem(o), subject: spec.App, isExcused: st.HasPlacement(group, spec.App)})
+			isPlaced := topology.HasPlacement(st, group, spec.App)
+			out = append(out, fault{Problem: unplacedClientProblem(o), subject: spec.App, isExcused: isPlaced})
 		}
 	}
 	return out
@@ -60,8 +62,8 @@ func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 	var out []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
 		c := plan.NewClient(st, o)
-		isPlaced := st.HasPlacement(intent.ClientGroup(o), c.Spec.App)
-		if !isPlaced && !st.IsOutsideClient(o) && !c.Spec.IngressGateway {
+		isPlaced := topology.HasPlacement(st, intent.ClientGroup(o), c.Spec.App)
+		if !isPlaced && !topology.IsOutsideClient(st, o) && !c.Spec.IngressGateway {
 			continue // nothing is generated for the client
 		}
 		asksForBroadAccess := len(c.Spec.Namespaces) > 0 || len(c.Spec.CIDRs) > 0
@@ -76,7 +78,7 @@ func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 
 // clientLabelWarnings warns about routes that name a client whose pod labels are unknown.
 func clientLabelWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
-	for rule := range st.RoutingRules(service.Path) {
+	for rule := range topology.RoutingRules(st, service.Path) {
 		var names []string
 		for _, match := range rule.RouteSpec().Match {
 			names = append(names, match.Clients...)
@@ -120,7 +122,7 @@ func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.
 func plaintextClientWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	spec := service.ServiceSpec()
 	refusesPlaintext := spec.Authorization == v1.AuthorizeOpen && spec.EffectiveTLSMode() == v1.TLSIstioMutual
-	if !refusesPlaintext || !st.HasPlaintextClient(service.Path) {
+	if !refusesPlaintext || !topology.HasPlaintextClient(st, service.Path) {
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(warning.PlaintextClientsRefused, service.Path,
@@ -134,7 +136,7 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 	}
 	keepsAllowPolicy := slices.ContainsFunc(service.ServiceSpec().KeptPolicies, v1.KeptPolicy.Allows)
 	needsClient := hasNoClient(st, service) && !isForPeersOnly(st, service) && !keepsAllowPolicy
-	if !needsClient || len(st.ServerClusters(service)) == 0 {
+	if !needsClient || len(topology.ServerClusters(st, service)) == 0 {
 		return nil
 	}
 	return []plan.Problem{{Name: warning.NoClients, Intent: service.Path, Message: "the service has no clients, so all calls from inside the mesh are refused: declare a client, or set authorization to audit or open"}}
@@ -142,7 +144,7 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 
 // hasNoClient reports whether none of the intents that describe service has a client.
 func hasNoClient(st *state.State, service *intent.Object) bool {
-	for _, in := range st.IntentsOfService(service) {
+	for _, in := range topology.IntentsOfService(st, service) {
 		for range st.List(intent.KindClient, in.Path) {
 			return false
 		}

@@ -10,6 +10,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -55,12 +56,12 @@ func clientRuleWarnings(st *state.State, service *intent.Object) []plan.Problem 
 // outsideCallerWarnings warns of an exposed service whose ALLOW rules limit only its clients in the mesh.
 // EMCO's own traffic controller applies them to all callers.
 func outsideCallerWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	isPublic := service.ServiceSpec().IsExposed() && !st.ListsAddresses(service)
+	isPublic := service.ServiceSpec().IsExposed() && !topology.ListsAddresses(st, service)
 	if !isPublic || !intent.RestrictsCallers(service) {
 		return nil
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
-		if st.RestrictsClient(client) && st.HasAllowClientRule(client.Path) {
+		if topology.RestrictsClient(st, client) && topology.HasAllowClientRule(st, client.Path) {
 			return []plan.Problem{plan.NewProblem(warning.OutsideCallersUnrestricted, service.Path,
 				"the clients' allow rules don't restrict callers outside the mesh: "+
 					"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field; to admit none, set outsideCallers: cidrs")}

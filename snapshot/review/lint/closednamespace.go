@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -48,7 +49,7 @@ func allowNothingWarnings(st *state.State, unit *intent.Object) clusterWarner {
 // returns nil if another policy may allow the calls.
 func defeatingPolicies(st *state.State, service, cluster *intent.Object) (authors []intent.Path) {
 	spec := service.ServiceSpec()
-	if spec.RestrictsCallers() || !spec.HasSidecar() || !st.IsAppOnCluster(service.Path.Group(), spec.App, cluster) {
+	if spec.RestrictsCallers() || !spec.HasSidecar() || !topology.IsAppOnCluster(st, service.Path.Group(), spec.App, cluster) {
 		return nil
 	}
 	for _, policy := range plan.RawAllowPolicies(st, service, cluster) {

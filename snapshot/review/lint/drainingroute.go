@@ -8,9 +8,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -21,9 +22,10 @@ func drainingRouteWarnings(next *state.State, changes []state.Change) (out []pla
 			continue
 		}
 		r := c.New.DrainingRouteSpec()
-		callers := next.DescribeClusters(withAcknowledgments(next, next.DrainingRouteCallers(r)))
-		for _, service := range next.ServicesOfPods(r.Pods) {
-			if routes := plan.DescribeDrainingRoute(next, c.New, service); len(routes) > 0 && next.IntentsOfService(service)[0] == service {
+		callers := topology.DescribeClusters(next, withAcknowledgments(next, topology.DrainingRouteCallers(next, r)))
+		for _, service := range topology.ServicesOfPods(next, r.Pods) {
+			routes := plan.DescribeDrainingRoute(next, c.New, service)
+			if len(routes) > 0 && topology.IntentsOfService(next, service)[0] == service {
 				out = append(out, plan.NewProblem(warning.GatewayRoutesDraining, service.Path,
 					"gateways keep the routes to %s until the change is acknowledged by %s, for at most %.0f hours",
 					strings.Join(routes, " and "), callers, intent.DrainingRouteLimit.Hours()))
@@ -51,7 +53,7 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 	}
 	for _, path := range units { // a draining route may lose a former server although its services stay the same
 		if o := old.Get(path); o != nil && o.Kind() == intent.KindDrainingRoute {
-			for _, service := range old.ServicesOfPods(o.DrainingRouteSpec().Pods) {
+			for _, service := range topology.ServicesOfPods(old, o.DrainingRouteSpec().Pods) {
 				units = append(slices.Clip(units), service.Path)
 			}
 		}
@@ -61,10 +63,10 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 			break
 		}
 		before := old.Get(path)
-		if before == nil || before.Kind() != intent.KindService || old.IntentsOfService(before)[0] != before {
+		if before == nil || before.Kind() != intent.KindService || topology.IntentsOfService(old, before)[0] != before {
 			continue
 		}
-		after := next.Successor(old, before)
+		after := topology.Successor(next, old, before)
 		if after == nil {
 			continue // the calls are meant to fail
 		}
@@ -73,7 +75,7 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 				slices.Sort(l.servers)
 				out = append(out, plan.NewProblem(warning.GatewayRoutesLost, after.Path,
 					"calls from %s may fail until the change reaches the callers, because the gateway of %s can't keep %s",
-					next.DescribeClusters(callers), next.DescribeClusters(l.servers), reason))
+					topology.DescribeClusters(next, callers), topology.DescribeClusters(next, l.servers), reason))
 			}
 		}
 	}
@@ -105,15 +107,15 @@ type lostRoutes struct {
 // serving clusters that are listed in clusters, and the service's former serving clusters. The result is keyed
 // by a description of the routes.
 func findLostRoutes(old, next *state.State, previous, current *intent.Object, clusters []intent.Path) map[string]*lostRoutes {
-	all := old.ServerClusters(previous)
+	all := topology.ServerClusters(old, previous)
 	servers := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
 		_, isServer := slices.BinarySearch(all, cluster)
 		return !isServer || next.Get(cluster) == nil
 	})
 	parts := plan.ClassesOf(old, previous, plan.AllParts).Partition(old, servers)
 	var former []intent.Path
-	for _, o := range old.DrainingRoutes(previous) {
-		former = state.UniteClusters(former, old.FormerServers(o.DrainingRouteSpec()))
+	for _, o := range topology.DrainingRoutes(old, previous) {
+		former = state.UniteClusters(former, topology.FormerServers(old, o.DrainingRouteSpec()))
 	}
 	for _, cluster := range former {
 		if next.Get(cluster) != nil {
@@ -151,7 +153,7 @@ func findLostRoutes(old, next *state.State, previous, current *intent.Object, cl
 // because a draining route may keep the service on some of these clusters.
 func serverClasses(st *state.State, service *intent.Object) plan.ClassFunc {
 	classOf := plan.ClassesOf(st, service, plan.AllParts)
-	servers := st.ServerClusters(service)
+	servers := topology.ServerClusters(st, service)
 	return func(cluster *intent.Object) plan.ClusterClass {
 		if _, isServer := slices.BinarySearch(servers, cluster.Path); isServer {
 			return classOf(cluster)
@@ -169,18 +171,18 @@ func strandedCallers(
 	losesRoutes bool,
 ) map[intent.Path]bool {
 	out := map[intent.Path]bool{}
-	for _, service := range old.IntentsOfService(previous) {
+	for _, service := range topology.IntentsOfService(old, previous) {
 		for client := range old.List(intent.KindClient, service.Path) {
 			now := next.Get(client.Path)
 			if now == nil {
 				continue
 			}
-			before := old.Visibility(previous).CallersOf(client, servers[0])
-			after := next.Visibility(current).CallersOf(now, servers[0])
+			before := topology.VisibilityOf(old, previous).CallersOf(client, servers[0])
+			after := topology.VisibilityOf(next, current).CallersOf(now, servers[0])
 			if !losesRoutes && slices.Equal(before, after) {
 				continue
 			}
-			placement := next.ClientClusters(now)
+			placement := topology.ClientClusters(next, now)
 			for _, caller := range before {
 				_, runsThere := slices.BinarySearch(placement, caller)
 				_, isAdmitted := slices.BinarySearch(after, caller)

@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -31,7 +32,7 @@ func unpublishedHosts(st *state.State, service *intent.Object) []string {
 		return nil
 	}
 	others := slices.Clone(hosts)
-	for _, cluster := range st.ServerClusters(service) {
+	for _, cluster := range topology.ServerClusters(st, service) {
 		if zone := st.Get(cluster).ClusterSpec().DNS; zone != nil {
 			others = slices.DeleteFunc(others, zone.Contains)
 		}

@@ -4,6 +4,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -12,7 +13,7 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 		return nil
 	}
 	app := external.ExternalServiceSpec().App
-	if st.HasPlacement(external.Path.Group(), app) {
+	if topology.HasPlacement(st, external.Path.Group(), app) {
 		return []plan.Problem{
 			plan.NewProblem(warning.NoClusterSelected, external.Path,
 				"the placement of app %s selects no cluster, so no configuration is generated: check the placement's selector, and whether its clusters are quarantined or retired",
@@ -50,7 +51,7 @@ func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner
 		return nil
 	}
 	return func(cluster *intent.Object) []clusterWarning {
-		plane := st.DataPlane(unit.Path.Group(), spec.App, cluster)
+		plane := topology.DataPlane(st, unit.Path.Group(), spec.App, cluster)
 		name := warning.AmbientCallsRedirected
 		message := "ztunnel applies this external service to all ambient pods that call " + spec.Host + ", so their calls may be redirected, refused, or sent without TLS: use sidecars for the apps that call this host"
 		if spec.IsPlain() {
@@ -62,7 +63,7 @@ func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner
 				spec.Host + ", because sidecars need a virtual address for TCP: " +
 				"set the protocol if it is HTTP or TLS, or move app " + spec.App + " to ambient mode"
 		}
-		for group := range st.SelectingCluster(cluster.Path) {
+		for group := range topology.SelectingCluster(st, cluster.Path) {
 			isAffected := group.Path != unit.Path.Group() || !plane.HasZtunnel() || spec.IsPlain()
 			if group.Kind() == intent.KindGroup && plan.UsesAmbient(st, group, cluster) && isAffected {
 				return []clusterWarning{{name, message}}

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -81,7 +82,7 @@ func (f *fleet) faults(service *intent.Object) (out []fault) {
 	if !limitsOutsideCallers(f.state, service) {
 		return out
 	}
-	for _, clusters := range f.classOf.Partition(f.state, f.state.ServerClusters(service)) {
+	for _, clusters := range f.classOf.Partition(f.state, topology.ServerClusters(f.state, service)) {
 		for _, p := range plan.GatewayFaults(f.state, service, f.state.Get(clusters[0])) {
 			out = append(out, fault{Problem: p, subject: string(p.Intent)})
 		}

@@ -9,9 +9,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/analysis"
@@ -242,7 +243,7 @@ func relatedUnits(old, next *state.State, changed []intent.Path) (related []inte
 			if unit == nil {
 				continue
 			}
-			others, ok := st.RelatedByHost(unit, maxRelated)
+			others, ok := topology.RelatedByHost(st, unit, maxRelated)
 			for _, other := range others {
 				if next.Get(other) != nil && other != path {
 					found[other] = true
@@ -270,14 +271,14 @@ func (c *clusterChange) findUnchanged(f *fleet, hasRelated bool) bool {
 	case changesWritten:
 		c.unchanged = f.unitsOf(c.record.Path)
 	default:
-		for o := range f.state.SelectingCluster(c.record.Path) {
+		for o := range topology.SelectingCluster(f.state, c.record.Path) {
 			if isWritten(o.Path) {
 				c.unchanged = append(c.unchanged, o.Path)
 			}
 		}
 	}
 	if f.state.Len(intent.KindGeneratorResult) > 0 {
-		for o := range f.state.GeneratorResults(c.record.Path) {
+		for o := range topology.GeneratorResults(f.state, c.record.Path) {
 			c.unchanged = append(c.unchanged, o.Path)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -26,22 +27,22 @@ func gatewayNeighborWarnings(_ *state.State, group *intent.Object) clusterWarner
 // admittedNeighborWarnings is like gatewayNeighborWarnings, for a service that admits the gateway.
 func admittedNeighborWarnings(st *state.State, service *intent.Object) clusterWarner {
 	spec := service.ServiceSpec()
-	admitsGateways := spec.IsExposed() || st.GatewayClient(service.Path) != nil
+	admitsGateways := spec.IsExposed() || topology.GatewayClient(st, service.Path) != nil
 	if !admitsGateways || !spec.RestrictsCallers() || !spec.HasSidecar() {
 		return nil
 	}
 	return warnWhere(warning.GatewayNamespaceShared,
 		"the service admits an ingress gateway, and with it all apps in the gateway's namespace"+nameGatewayAccount,
 		func(cluster *intent.Object) bool {
-			hasApps := func(namespace string) bool { return len(st.GroupsInNamespace(namespace, cluster.Path)) > 0 }
-			return st.IsAppOnCluster(service.Path.Group(), spec.App, cluster) &&
+			hasApps := func(namespace string) bool { return len(topology.GroupsInNamespace(st, namespace, cluster.Path)) > 0 }
+			return topology.IsAppOnCluster(st, service.Path.Group(), spec.App, cluster) &&
 				slices.ContainsFunc(plan.WholeGatewayNamespaces(cluster.ClusterSpec()), hasApps)
 		})
 }
 
 // skippedRouteWarnings warns about clients that are gateways, if a route of the service would apply to them as apps.
 func skippedRouteWarnings(st *state.State, service *intent.Object) clusterWarner {
-	routes := slices.Collect(st.RulesOfService(service))
+	routes := slices.Collect(topology.RulesOfService(st, service))
 	if len(routes) == 0 {
 		return nil
 	}
@@ -49,7 +50,7 @@ func skippedRouteWarnings(st *state.State, service *intent.Object) clusterWarner
 		if plan.ServedPlane(st, service, cluster).HasZtunnel() { // the waypoint applies the routes
 			return nil
 		}
-		for _, o := range st.ClientsOn(service.Path, cluster) {
+		for _, o := range topology.ClientsOn(st, service.Path, cluster) {
 			client := plan.NewClient(st, o)
 			isGateway := func(namespace string) bool { return client.IsGatewayIn(namespace, cluster.ClusterSpec()) }
 			mayApply := func(route *intent.Object) bool { return mayMatchClient(route.RouteSpec(), o.Path.Name()) }

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -37,7 +38,7 @@ func istioResourceWarnings(st *state.State, unit *intent.Object) []plan.Problem 
 func sharedAddressWarnings(st *state.State, unit *intent.Object) (out []plan.Problem) {
 	entry, namespaces := serviceEntryOf(st, unit)
 	for _, address := range entry.GetAddresses() {
-		for other := range st.ResourcesWithAddress(address) {
+		for other := range topology.ResourcesWithAddress(st, address) {
 			theirs, theirNamespaces := serviceEntryOf(st, other)
 			port, isShared := sharedConnectionPort(entry, theirs)
 			if !isShared || slices.Equal(entry.Hosts, theirs.Hosts) || !shareNamespace(namespaces, theirNamespaces) {

@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -17,8 +18,8 @@ func (w *writeWarnings) addAutoMTLSWarning(d *diff.Diff, service *intent.Object,
 	if before == nil || len(clusters) == 0 {
 		return
 	}
-	before = d.Old.IntentsOfService(before)[0] // only the first document's plan has the routes
-	servers := d.Old.ServerClusters(before)
+	before = topology.IntentsOfService(d.Old, before)[0] // only the first document's plan has the routes
+	servers := topology.ServerClusters(d.Old, before)
 	clusters = slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
 		_, wasServer := slices.BinarySearch(servers, cluster)
 		return !wasServer

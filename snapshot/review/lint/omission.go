@@ -9,6 +9,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -36,7 +37,7 @@ func omittedTargetPorts(st *state.State, service *intent.Object) (out []fault) {
 // needsTargetPorts is false for a headless service, whose callers connect to the pods directly, and for a service without a
 // mesh, whose Kubernetes Service is generated.
 func needsTargetPorts(st *state.State, service *intent.Object) bool {
-	spec := intent.MergeServiceSpecs(st.IntentsOfService(service))
+	spec := intent.MergeServiceSpecs(topology.IntentsOfService(st, service))
 	return !spec.Headless && spec.IsInMesh()
 }
 
@@ -61,15 +62,15 @@ func omittedAudiences(_ *state.State, service *intent.Object) (out []fault) {
 
 // tokenlessRules returns the allow rules that exempt outside callers from the service's token.
 func tokenlessRules(st *state.State, service *intent.Object) (out []fault) {
-	if !st.NeedsOutsideToken(service) {
+	if !topology.NeedsOutsideToken(st, service) {
 		return nil
 	}
 	spec := service.ServiceSpec()
-	for _, client := range st.ClientsWithCIDRs(service.Path) {
+	for _, client := range topology.ClientsWithCIDRs(st, service.Path) {
 		for o := range st.List(intent.KindClientRule, client.Path) {
 			rule := o.ClientRuleSpec()
 			isForHTTP := spec.IsHTTP() && (len(rule.Ports) == 0 || len(intent.WorkloadPorts(spec, rule).HTTP) > 0)
-			if rule.Action != v1.Allow || rule.RequiresToken() || !isForHTTP || !st.RestrictsClient(client) {
+			if rule.Action != v1.Allow || rule.RequiresToken() || !isForHTTP || !topology.RestrictsClient(st, client) {
 				continue
 			}
 			problem := plan.NewProblem(warning.TokenNotRequired, o.Path,

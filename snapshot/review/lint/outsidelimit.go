@@ -5,13 +5,14 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // limitsOutsideCallers reports whether a service is exposed, and asks outside callers for a token or an address.
 func limitsOutsideCallers(st *state.State, service *intent.Object) bool {
 	spec := service.ServiceSpec()
-	return spec.IsExposed() && (len(spec.JWT) > 0 || st.ListsAddresses(service))
+	return spec.IsExposed() && (len(spec.JWT) > 0 || topology.ListsAddresses(st, service))
 }
 
 // cancelledLimits finds the restrictions on outside callers that authorization: open cancels.

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -30,7 +31,7 @@ func (w *clientRuleWarner) warnOfEncodedPaths(rule *plan.ClientRule) {
 	}
 
 	var clusters []intent.Path
-	for _, c := range w.state.RecordsOf(w.state.ServerClusters(w.service)) {
+	for _, c := range w.state.RecordsOf(topology.ServerClusters(w.state, w.service)) {
 		if c.ClusterSpec().PathNormalization() != v1.DecodeAndMergeSlashes && plan.ServedPlane(w.state, w.service, c).HasZtunnel() {
 			clusters = append(clusters, c.Path)
 		}
@@ -38,7 +39,7 @@ func (w *clientRuleWarner) warnOfEncodedPaths(rule *plan.ClientRule) {
 	if len(clusters) > 0 {
 		problem := plan.NewProblem(warning.EncodedSlashBypass, rule.Path,
 			"%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster record, and upgrade istiod with the cluster's new Helm values",
-			consequence, w.state.DescribeClusters(clusters), v1.DecodeAndMergeSlashes)
+			consequence, topology.DescribeClusters(w.state, clusters), v1.DecodeAndMergeSlashes)
 		w.warnings = append(w.warnings, problem.CausedBy(clusters[0]))
 	}
 }

@@ -5,12 +5,13 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // peerWarnings warns of a service whose pods may not call each other, although no intent asks for that.
 func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	obstacle := st.PeerAccessOf(service).Obstacle
+	obstacle := topology.PeerAccessOf(st, service).Obstacle
 	if obstacle == "" || !intent.RestrictsCallers(service) {
 		return nil
 	}
@@ -20,7 +21,7 @@ func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	switch {
 	case !spec.HasSidecar():
 		fix = "set callsBetweenReplicas: allow"
-	case st.ServerAccount(service).Name != "":
+	case topology.ServerAccount(st, service).Name != "":
 		fix += ", or set callsBetweenReplicas: allow to admit every pod with this account"
 	case spec.CallsBetweenReplicas == v1.ReplicasAllow:
 		obstacle += ", and callsBetweenReplicas: allow requires it"

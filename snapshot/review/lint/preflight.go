@@ -7,6 +7,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -23,7 +24,7 @@ func preflightWarnings(st *state.State, service *intent.Object) []plan.Problem {
 }
 
 func hasCORSRoute(st *state.State, service *intent.Object) bool {
-	for rule := range st.RulesOfService(service) {
+	for rule := range topology.RulesOfService(st, service) {
 		if rule.RouteSpec().CORS != nil {
 			return true
 		}
@@ -33,7 +34,7 @@ func hasCORSRoute(st *state.State, service *intent.Object) bool {
 
 // allowsPreflights reports whether callers outside the mesh may send preflights without a token.
 func allowsPreflights(st *state.State, service *intent.Object) bool {
-	for _, client := range st.ClientsWithCIDRs(service.Path) {
+	for _, client := range topology.ClientsWithCIDRs(st, service.Path) {
 		for o := range st.List(intent.KindClientRule, client.Path) {
 			rule := o.ClientRuleSpec()
 			if rule.Action == v1.Allow && len(rule.Users) == 0 && slices.Contains(rule.Methods, "OPTIONS") {

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -21,7 +22,7 @@ func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.
 	for _, r := range Renames(old, next, changes) {
 		out = append(out, plan.NewProblem(warning.HostChanged, r.Service,
 			"calls from %s to the old host %s will fail: keep the old service until its callers use %s",
-			old.DescribeClusters(r.Callers), r.From, r.To))
+			topology.DescribeClusters(old, r.Callers), r.From, r.To))
 	}
 	for _, c := range changes {
 		if c.Path.Kind() == intent.KindService && c.Old != nil {
@@ -34,7 +35,7 @@ func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.
 // externalRenameWarnings warns if a service stays exposed, but no service has one of its former external hosts.
 func externalRenameWarnings(old, next *state.State, before *intent.Object) (out []plan.Problem) {
 	for _, from := range old.ExternalHosts(before) {
-		if len(slices.Collect(next.ServicesWithExternalHost(from))) > 0 {
+		if len(slices.Collect(topology.ServicesWithExternalHost(next, from))) > 0 {
 			continue
 		}
 		services := replacementsOf(old, next, before)
@@ -63,7 +64,7 @@ func Renames(old, next *state.State, changes []state.Change) (out []Rename) {
 
 		var callers []intent.Path
 		for client := range old.List(intent.KindClient, c.Path) {
-			callers = state.UniteClusters(callers, old.ClientClusters(client))
+			callers = state.UniteClusters(callers, topology.ClientClusters(old, client))
 		}
 		if len(callers) > 0 {
 			out = append(out, Rename{Service: services[0].Path, From: host, To: next.Host(services[0]), Callers: callers})
@@ -77,11 +78,11 @@ func replacementsOf(old, next *state.State, before *intent.Object) []*intent.Obj
 	if after := next.Get(before.Path); after != nil && next.Host(after) == old.Host(before) {
 		return []*intent.Object{after}
 	}
-	services := slices.Collect(next.ServicesSelecting(old.Namespace(before.Path), old.PodLabels(before)))
+	services := slices.Collect(topology.ServicesSelecting(next, old.Namespace(before.Path), old.PodLabels(before)))
 	services = slices.DeleteFunc(services, func(o *intent.Object) bool {
 		return old.Get(o.Path) != nil && next.Host(o) != old.Host(before)
 	})
-	if successor := next.Successor(old, before); successor != nil {
+	if successor := topology.Successor(next, old, before); successor != nil {
 		return append([]*intent.Object{successor}, services...)
 	}
 	return services

@@ -8,13 +8,14 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // routeWarnings finds routing rules that no call can reach, because an earlier rule
 // matches every call that they match. It also returns each rule's [matchWarnings].
 func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	services := st.IntentsOfService(service)
+	services := topology.IntentsOfService(st, service)
 	rules := plan.RoutingRules(st, services)
 	// On non-HTTP ports, connections follow the first catch-all rule that has a split, so a rule without a
 	// split does not shadow it.

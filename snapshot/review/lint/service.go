@@ -7,13 +7,14 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // unplacedServiceWarnings warns about a service that doesn't run on any cluster. Each cluster with clients of
 // the service reports a problem with the same text, so that a write's warnings list it only once.
 func unplacedServiceWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	if len(st.ServerClusters(service)) > 0 {
+	if len(topology.ServerClusters(st, service)) > 0 {
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(warning.AppNotPlaced, service.Path, "%s", plan.ExplainUnplaced(st, service))}
@@ -24,7 +25,7 @@ func unplacedServiceWarnings(st *state.State, service *intent.Object) []plan.Pro
 func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	spec := service.ServiceSpec()
 	var out []plan.Problem
-	for other := range st.ServicesWithSamePods(service) {
+	for other := range topology.ServicesWithSamePods(st, service) {
 		theirs := other.ServiceSpec()
 		if !runTogether(st, service, other) || !spec.HasSidecar() || !theirs.HasSidecar() {
 			continue
@@ -69,7 +70,7 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 func isForPeersOnly(st *state.State, service *intent.Object) bool {
 	return service.ServiceSpec().Headless &&
 		hasNoClient(st, service) &&
-		st.PeerAccessOf(service).IsAllowed
+		topology.PeerAccessOf(st, service).IsAllowed
 }
 
 // haveSameClients reports whether two services of one group have equal clients with equal rules, so that neither
@@ -93,7 +94,7 @@ func haveSameClients(st *state.State, a, b *intent.Object) bool {
 // nestedSelectorWarnings warns about a service whose pods are also selected by a service with fewer labels.
 func nestedSelectorWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
 	labels := st.PodLabels(service)
-	for other := range st.ServicesSelecting(st.Namespace(service.Path), labels) {
+	for other := range topology.ServicesSelecting(st, st.Namespace(service.Path), labels) {
 		if st.PodLabels(other) != labels && runTogether(st, service, other) {
 			out = append(out, plan.NewProblem(warning.PodLabelsOverlap, service.Path,
 				"the labels of %s also select this service's pods, so its clients, deny rules and TLS mode apply to these pods too: use the same labels for both services, or add a label that distinguishes the pods",
@@ -116,7 +117,7 @@ func overlappingApps(st *state.State, service *intent.Object) (out []fault) {
 
 // runTogether reports whether services a and b run on a common cluster.
 func runTogether(st *state.State, a, b *intent.Object) bool {
-	return state.HaveCommonCluster(st.ServerClusters(a), st.ServerClusters(b))
+	return state.HaveCommonCluster(topology.ServerClusters(st, a), topology.ServerClusters(st, b))
 }
 
 // sidecarlessWarnings finds settings that have no effect without a sidecar.

@@ -8,6 +8,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -66,7 +67,7 @@ func admitsByPort(st *state.State, service *intent.Object) bool {
 		return true
 	}
 
-	for other := range st.ServicesWithSamePods(service) {
+	for other := range topology.ServicesWithSamePods(st, service) {
 		if !runTogether(st, service, other) {
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -24,13 +25,13 @@ func sidecarCallerClusters(st *state.State, service *intent.Object) []intent.Pat
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
 		if st.MayUseAmbient() {
-			add(st.ClientClusters(client), func(c *intent.Object) bool { return plan.ClientPlane(st, client, c).HasSidecars() })
+			add(topology.ClientClusters(st, client), func(c *intent.Object) bool { return plan.ClientPlane(st, client, c).HasSidecars() })
 		} else {
-			lists = append(lists, st.ClientClusters(client))
+			lists = append(lists, topology.ClientClusters(st, client))
 		}
 	}
 	if service.ServiceSpec().IsExposed() {
-		add(st.ServerClusters(service), func(c *intent.Object) bool { return c.ClusterSpec().Gateway(v1.Ingress) != nil })
+		add(topology.ServerClusters(st, service), func(c *intent.Object) bool { return c.ClusterSpec().Gateway(v1.Ingress) != nil })
 	}
 	return state.UniteClusters(lists...)
 }
@@ -38,7 +39,7 @@ func sidecarCallerClusters(st *state.State, service *intent.Object) []intent.Pat
 // podSettingWarnings warns about load balancer settings that choose among pods, if some calls go to other
 // clusters during normal operation. Those callers see only the east-west gateways, not the pods.
 func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	spec := intent.MergeServiceSpecs(st.IntentsOfService(service))
+	spec := intent.MergeServiceSpecs(topology.IntentsOfService(st, service))
 	if !spec.HasSidecar() || spec.TrafficPolicy == nil || spec.TrafficPolicy.LoadBalancing == nil {
 		return nil
 	}
@@ -49,7 +50,7 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 		return nil
 	}
 	locality := spec.TrafficPolicy.Locality
-	visibility := st.Visibility(service)
+	visibility := topology.VisibilityOf(st, service)
 	isSpread := locality != nil && locality.Mode != "" && locality.Mode != "local-first"
 	var clusters []intent.Path
 	for _, cluster := range sidecarCallerClusters(st, service) {
@@ -66,7 +67,7 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 	}
 	return []plan.Problem{plan.NewProblem(warning.LoadBalancingIgnored, service.Path,
 		"trafficPolicy.loadBalancing.%s has no effect on pod selection for calls from %s that go to another cluster, whose gateway forwards each connection to an arbitrary pod: run app %s on the same clusters as its clients, with locality mode local-first",
-		setting, st.DescribeClusters(clusters), spec.App).CausedBy(clusters[0])}
+		setting, topology.DescribeClusters(st, clusters), spec.App).CausedBy(clusters[0])}
 }
 
 // failoverRegionWarnings warns of the regions in a service's failover rules that no cluster is in. It is no error, because such
@@ -83,7 +84,7 @@ func failoverRegionWarnings(st *state.State, service *intent.Object) (out []plan
 
 	// One of the service's clusters that has no region may be the one that was meant.
 	var unlocated intent.Path
-	for _, cluster := range st.RecordsOf(state.UniteClusters(st.ServerClusters(service), sidecarCallerClusters(st, service))) {
+	for _, cluster := range st.RecordsOf(state.UniteClusters(topology.ServerClusters(st, service), sidecarCallerClusters(st, service))) {
 		if cluster.ClusterSpec().Region == "" {
 			unlocated = cluster.Path
 			break

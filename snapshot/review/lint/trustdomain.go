@@ -8,6 +8,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -20,9 +21,9 @@ func trustDomainWarnings(old *state.State, changes []state.Change) (out []plan.P
 			continue
 		}
 		domain := c.New.ClusterSpec().TrustDomain
-		former := old.FormerDomain(domain)
+		former := topology.FormerDomain(old, domain)
 		isUnexpired := former != nil && former.ExpiresAt.After(old.Time())
-		if isUnexpired && !old.HasTrustDomain(domain) && !c.New.IsRetired() {
+		if isUnexpired && !topology.HasTrustDomain(old, domain) && !c.New.IsRetired() {
 			out = append(out, reusedDomainWarning(c.Path, former))
 		}
 
@@ -62,7 +63,7 @@ func sharedIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 	for path := range st.Lookup(state.ByService, st.Namespace(service.Path)+"/"+spec.ServiceName) {
 		other := st.Get(path)
 		isCopy := path.Group() != service.Path.Group() && other.ServiceSpec().App == spec.App && st.Host(other) != st.Host(service)
-		if isCopy && haveCommonTrustDomain(st, st.ServerClusters(service), st.ServerClusters(other)) {
+		if isCopy && haveCommonTrustDomain(st, topology.ServerClusters(st, service), topology.ServerClusters(st, other)) {
 			return []plan.Problem{plan.NewProblem(warning.IdentitiesShared, service.Path,
 				"%s has the same namespace, and runs in the same trust domain, so each service also admits the other group's apps that have its clients' names: for another environment, use another namespace, or give the clusters separate trust domains",
 				path)}

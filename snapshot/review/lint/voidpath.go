@@ -11,6 +11,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -31,7 +32,7 @@ func voidRules(st *state.State, service *intent.Object) (out []fault) {
 	isOpen := spec.Authorization == v1.AuthorizeOpen // no rule applies, but a stored one must not keep the service open
 	for o := range st.List(intent.KindClientRule, service.Path) {
 		rule := o.ClientRuleSpec()
-		if rule.Action == v1.Allow && !st.RestrictsClient(st.Get(o.Path.Parent())) {
+		if rule.Action == v1.Allow && !topology.RestrictsClient(st, st.Get(o.Path.Parent())) {
 			continue
 		}
 		for _, path := range rule.Paths {
@@ -55,7 +56,7 @@ func voidRules(st *state.State, service *intent.Object) (out []fault) {
 
 // voidRoutes finds the paths in routes that no request can match.
 func voidRoutes(st *state.State, service *intent.Object) (out []fault) {
-	for route := range st.RoutingRules(service.Path) {
+	for route := range topology.RoutingRules(st, service.Path) {
 		for _, m := range route.RouteSpec().Match {
 			if m.Path == nil {
 				continue

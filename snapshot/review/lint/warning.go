@@ -7,9 +7,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/affected"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -126,7 +127,8 @@ func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister)
 	}
 	for w, clusters := range clustersWith {
 		clusters = sorted.Unique(clusters)
-		out = append(out, plan.NewProblem(w.name, unit.Path, "on %s, %s", st.DescribeClusters(clusters), w.message).CausedBy(clusters[0]))
+		where := topology.DescribeClusters(st, clusters)
+		out = append(out, plan.NewProblem(w.name, unit.Path, "on %s, %s", where, w.message).CausedBy(clusters[0]))
 	}
 	plan.SortProblems(out)
 	return slices.Compact(out)
@@ -169,8 +171,8 @@ func warnWhere(name warning.Name, message string, appliesTo func(cluster *intent
 
 // deletedClusterWarnings warns about deleted clusters that unit or its routes still refer to.
 func deletedClusterWarnings(st *state.State, unit *intent.Object) (out []plan.Problem) {
-	for _, o := range slices.AppendSeq([]*intent.Object{unit}, st.RoutingRules(unit.Path)) {
-		for _, cluster := range st.MissingClusters(o) {
+	for _, o := range slices.AppendSeq([]*intent.Object{unit}, topology.RoutingRules(st, unit.Path)) {
+		for _, cluster := range topology.MissingClusters(st, o) {
 			out = append(out, plan.NewProblem(warning.ClusterNotFound, o.Path,
 				"cluster %s does not exist: remove the reference, or it will apply to any new cluster with that name",
 				cluster.ShortClusterName()))

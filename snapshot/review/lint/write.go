@@ -9,9 +9,10 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -159,7 +160,7 @@ func (w *writeWarnings) list() []warning.Warning {
 			name = document.Name(p.Intent)
 		}
 		if clusters := w.clusters[p]; len(clusters) > 0 {
-			name += " on " + w.fleet.state.DescribeClusters(sorted.Unique(clusters))
+			name += " on " + topology.DescribeClusters(w.fleet.state, sorted.Unique(clusters))
 		}
 		out = append(out, warning.New(p.Name, p.Intent, p.Message).WithSubject(name))
 	}

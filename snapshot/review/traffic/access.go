@@ -11,9 +11,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -156,8 +157,8 @@ func (s *graphBuilder) policiesOf(p pods) []object {
 
 	var out []object
 	isAmbient := false
-	for service := range s.state.ServicesSelecting(p.namespace, key.labels) {
-		isPlaced := s.state.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record)
+	for service := range topology.ServicesSelecting(s.state, p.namespace, key.labels) {
+		isPlaced := topology.IsAppOnCluster(s.state, service.Path.Group(), service.ServiceSpec().App, record)
 		if !isPlaced && !plan.IsRetainedOn(s.state, service, record) {
 			continue
 		}

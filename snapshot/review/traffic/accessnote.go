@@ -8,9 +8,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/affected"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -42,7 +43,7 @@ func enforcedService(st *state.State, p intent.Path) *intent.Object {
 	if o == nil || o.Kind() != intent.KindService {
 		return nil
 	}
-	if !intent.RestrictsCallers(o) || len(st.ServerClusters(o)) == 0 {
+	if !intent.RestrictsCallers(o) || len(topology.ServerClusters(st, o)) == 0 {
 		return nil
 	}
 	return o
@@ -52,7 +53,7 @@ func enforcedService(st *state.State, p intent.Path) *intent.Object {
 func (c *comparison) exposureNotes(p intent.Path) []string {
 	old, next := c.before.state, c.after.state
 	before, after := old.Get(p), next.Get(p)
-	if after == nil || after.Kind() != intent.KindService || len(next.ServerClusters(after)) == 0 {
+	if after == nil || after.Kind() != intent.KindService || len(topology.ServerClusters(next, after)) == 0 {
 		return nil
 	}
 
@@ -72,7 +73,7 @@ func (c *comparison) exposureNotes(p intent.Path) []string {
 				part, next.Host(after), strings.Join(added, " and ")),
 		}
 	}
-	if next.GatewayClient(p) != nil && old.GatewayClient(p) == nil {
+	if topology.GatewayClient(next, p) != nil && topology.GatewayClient(old, p) == nil {
 		return []string{"no route to " + next.Host(after) + " is generated for the ingress gateways, so callers outside the mesh reach only what your own routes lead to"}
 	}
 	return nil
@@ -91,15 +92,15 @@ const keptAllowCaveat = "a kept ALLOW policy may admit more requests than the cl
 
 func isFilteredBesideKeptAllow(st *state.State, service *intent.Object) bool {
 	spec := service.ServiceSpec()
-	isLimited := spec.HTTPExposure() != nil && (spec.NeedsOutsideToken() || st.RestrictsAddresses(service))
-	return isLimited && slices.ContainsFunc(append(slices.Collect(st.ServicesWithCommonPods(service)), service), intent.KeepsAllowPolicy)
+	isLimited := spec.HTTPExposure() != nil && (spec.NeedsOutsideToken() || topology.RestrictsAddresses(st, service))
+	return isLimited && slices.ContainsFunc(topology.PodServices(st, service), intent.KeepsAllowPolicy)
 }
 
 // peerNotes reports that a service starts or stops admitting its own pods. If the write turns enforcement on,
 // before is nil, and the write produces a warning instead.
 func (c *comparison) peerNotes(before, after *intent.Object) []string {
-	access := c.after.state.PeerAccessOf(after)
-	if before == nil || c.before.state.PeerAccessOf(before).IsAllowed == access.IsAllowed {
+	access := topology.PeerAccessOf(c.after.state, after)
+	if before == nil || topology.PeerAccessOf(c.before.state, before).IsAllowed == access.IsAllowed {
 		return nil
 	}
 	subject := "the pods of " + c.after.state.Host(after)
@@ -138,9 +139,9 @@ func admitsToAllPorts(st *state.State, service *intent.Object) bool {
 	if spec := service.ServiceSpec(); !spec.HasSidecar() || plan.HasKnownPodPorts(spec) {
 		return false
 	}
-	clusters := st.ServerClusters(service)
-	for other := range st.ServicesWithSamePods(service) { // services that share pods are limited to their own ports
-		clusters = withoutClusters(clusters, st.ServerClusters(other))
+	clusters := topology.ServerClusters(st, service)
+	for other := range topology.ServicesWithSamePods(st, service) { // services that share pods are limited to their own ports
+		clusters = withoutClusters(clusters, topology.ServerClusters(st, other))
 	}
 	return len(clusters) > 0
 }
@@ -156,7 +157,7 @@ func admittedToAllPorts(st *state.State, service *intent.Object) (callers []stri
 	for o := range st.List(intent.KindClient, service.Path) {
 		client := plan.NewClient(st, o)
 		allow, _ := client.SplitByAction()
-		isUnlimited := !st.RestrictsClient(o) || slices.ContainsFunc(allow, hasNoPorts)
+		isUnlimited := !topology.RestrictsClient(st, o) || slices.ContainsFunc(allow, hasNoPorts)
 		if isUnlimited && !plan.IsIngressClient(st, o) {
 			callers = []string{"the clients of"}
 		}

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // accountsOp returns the operation that stores a group whose apps run on the first cluster. accounts maps each
@@ -294,7 +295,7 @@ func TestPlaintextClient(t *testing.T) {
 	expect(identity{"cluster.local", "shop", "stranger"}, 8080, from("10.2.0.0/16"))
 
 	m.MustApply(t, fleettest.RemoveOp(path+"/clients/c"))
-	if m.State().ListsAddresses(m.State().Get(path)) {
+	if topology.ListsAddresses(m.State(), m.State().Get(path)) {
 		t.Error("the client limits the callers at ingress gateways")
 	}
 

@@ -9,8 +9,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // maxCallerTraces limits the number of calls that are evaluated for a list of callers or a graph.
@@ -32,7 +33,7 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 	in.callee = service.service
 	ports := []int{service.port.Port}
 	if !service.isExternal() {
-		for _, port := range intent.MergeServiceSpecs(service.known.IntentsOfService(service.service)).AllPorts() {
+		for _, port := range intent.MergeServiceSpecs(topology.IntentsOfService(service.known, service.service)).AllPorts() {
 			if q.Port == 0 && !slices.Contains(ports, port.Port) {
 				ports = append(ports, port.Port)
 			}
@@ -143,7 +144,7 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 		}
 	}
 	for _, namespace := range sorted.Unique(namespaces) {
-		for group := range s.known.GroupsWithNamespace(namespace) {
+		for group := range topology.GroupsWithNamespace(s.known, namespace) {
 			for _, p := range group.GroupSpec().Placements {
 				if in.canRead(group.Path) {
 					add(s.known, workload{group: group.Path, name: p.App}, false)
@@ -233,7 +234,7 @@ func (r *callerRows) add(key rowKey, members []intent.Path) {
 func (r *callerRows) list(st *state.State, groups *[]response.ClusterGroup, client string, port int) (rows []response.CallerAccess) {
 	for _, key := range r.order {
 		row := response.CallerAccess{Client: client, Identity: key.identity, Port: port, Outcome: key.actual}
-		row.Clusters = st.NameClusters(groups, sorted.Unique(r.clusters[key]))
+		row.Clusters = topology.NameClusters(st, groups, sorted.Unique(r.clusters[key]))
 		if key.pending.Verdict != "" {
 			row.Pending = &key.pending
 		}

@@ -12,8 +12,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // callChanges returns the changes to calls. It returns [ErrTooLarge] or ctx's error on failure.
@@ -203,7 +204,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 		if record == nil {
 			return cluster != "" || len(after.waysOf(key)) > 0
 		}
-		return !after.state.IsAppOnCluster(from.Group, from.Name, record)
+		return !topology.IsAppOnCluster(after.state, from.Group, from.Name, record)
 	}
 	const gone = "the service is no longer declared"
 	switch {
@@ -241,7 +242,7 @@ func unlistedWay(key callKey, cluster string, before, after *graphBuilder) respo
 	}
 
 	hasServiceLeft := func() bool {
-		return record == nil || !after.state.IsAppOnCluster(service.Path.Group(), spec.App, record)
+		return record == nil || !topology.IsAppOnCluster(after.state, service.Path.Group(), spec.App, record)
 	}
 	switch {
 	case from.Kind == response.NodeApp:
@@ -264,7 +265,7 @@ func explainUnlistedClient(key callKey, before, after *graphBuilder) string {
 	old := before.calls[key].unit
 	service := after.state.Get(before.calls[key].intent)
 	spec := service.ServiceSpec()
-	clients := after.state.ClientsOfApp(service.Path, state.App{Group: from.Group, Name: from.Name})
+	clients := topology.ClientsOfApp(after.state, service.Path, state.App{Group: from.Group, Name: from.Name})
 	hasIdentity := func(client *intent.Object) bool {
 		return slices.ContainsFunc(after.newServiceCalls(service).callersOf(client), func(from caller) bool {
 			return identity{namespace: from.Namespace, account: from.account}.String() == key.identity

@@ -9,8 +9,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -60,8 +61,8 @@ func (c callVersions) changedIntentFields() []string {
 	}
 
 	fields := c.changedServiceFields(old.ServiceSpec(), next.ServiceSpec())
-	if all := nextState.IntentsOfService(next); len(all) > 1 { // they share some fields
-		merged := intent.MergeServiceSpecs(oldState.IntentsOfService(old))
+	if all := topology.IntentsOfService(nextState, next); len(all) > 1 { // they share some fields
+		merged := intent.MergeServiceSpecs(topology.IntentsOfService(oldState, old))
 		fields = append(fields, c.changedServiceFields(merged, intent.MergeServiceSpecs(all))...)
 	}
 	fields = append(fields, c.changedGroupFields(old.Path.Group(), next.Path.Group(), next.ServiceSpec().App)...)
@@ -158,7 +159,7 @@ func routesOf(st *state.State, w *response.Way) map[string]intent.Spec {
 	}
 
 	specs := map[string]intent.Spec{}
-	for _, r := range plan.RoutingRules(st, st.IntentsOfService(st.Get(service))) {
+	for _, r := range plan.RoutingRules(st, topology.IntentsOfService(st, st.Get(service))) {
 		if applies[r.Path] {
 			specs[r.Path.Name()] = r.Spec
 		}

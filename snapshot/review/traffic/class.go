@@ -9,8 +9,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -190,7 +191,7 @@ func (l *callClassifier) isScopeKey(key string) bool {
 	isScope, isKnown := l.scopeKeys[key]
 	if !isKnown {
 		isScope = slices.ContainsFunc(l.states, func(st *state.State) bool {
-			return len(slices.Collect(st.Untracked().ServicesScopedByLabel(key))) > 0
+			return len(slices.Collect(topology.ServicesScopedByLabel(st.Untracked(), key))) > 0
 		})
 		l.scopeKeys[key] = isScope
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -28,7 +29,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 
 		name := "client " + path.Name()
 		wasRestricted := func() bool {
-			return intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client)
+			return intent.RestrictsCallers(p.state.Get(path.Service())) && topology.RestrictsClient(p.state, client)
 		}
 		isNew := func(origin intent.Path) bool { return p.state.Get(origin) == nil }
 		switch {
@@ -41,7 +42,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 				})
 			}
 		case !hadGrant && slices.ContainsFunc(after.Origins, isNew):
-		case wasRestricted() && !next.state.RestrictsClient(next.state.Get(path)):
+		case wasRestricted() && !topology.RestrictsClient(next.state, next.state.Get(path)):
 			out = append(out, loss{
 				about:   path,
 				opening: name + " could make any call to",
@@ -80,7 +81,7 @@ func (p *protection) allowsLess(next *protection, client intent.Path) bool {
 // dropsScope reports whether a service loses a scope that is narrower than the default can be.
 func (p *protection) dropsScope(next *protection, service intent.Path) bool {
 	scopeIn := func(p *protection) v1.Scope {
-		return intent.MergeServiceSpecs(p.state.IntentsOfService(p.state.Get(service))).Scope
+		return intent.MergeServiceSpecs(topology.IntentsOfService(p.state, p.state.Get(service))).Scope
 	}
 	return scopeIn(p) != "" && scopeIn(p) != v1.ScopeFleet && scopeIn(next) == ""
 }
@@ -122,8 +123,8 @@ func limitsOf(rule *v1.ClientRuleSpec) (limits []limit) {
 // lostLimits names the restrictions that one of a client's allow rules loses, provided that the client can then make more calls.
 func (p *protection) lostLimits(next *protection, client intent.Path) (lost []string) {
 	service := client.Service()
-	allowed := p.state.CallsOf(service, p.state.RulesOfClient(client, v1.Allow)...)
-	current := next.state.RulesOfClient(client, v1.Allow)
+	allowed := topology.CallsOf(p.state, service, topology.RulesOfClient(p.state, client, v1.Allow)...)
+	current := topology.RulesOfClient(next.state, client, v1.Allow)
 	isReplaced := func(o *intent.Object) bool {
 		return o.ClientRuleSpec().Action == v1.Allow &&
 			!slices.ContainsFunc(current, func(rule *v1.ClientRuleSpec) bool { return reflect.DeepEqual(rule, o.ClientRuleSpec()) })
@@ -134,10 +135,10 @@ func (p *protection) lostLimits(next *protection, client intent.Path) (lost []st
 		}
 		for o := range next.state.List(intent.KindClientRule, client) {
 			before, after := previous.ClientRuleSpec(), o.ClientRuleSpec()
-			calls := next.state.CallsOf(service, after)
+			calls := topology.CallsOf(next.state, service, after)
 			// A rule's name changes with its position and its spelling, so a rule that covers the old one succeeds it too.
 			isSuccessor := after.Action == v1.Allow &&
-				(o.Path == previous.Path || intent.Covers(calls, p.state.CallsOf(service, before)...))
+				(o.Path == previous.Path || intent.Covers(calls, topology.CallsOf(p.state, service, before)...))
 			if isSuccessor && !intent.Covers(allowed, calls...) {
 				lost = appendLostLimits(lost, before, after)
 			}

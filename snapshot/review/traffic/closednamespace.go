@@ -12,9 +12,10 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/generate"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -68,7 +69,7 @@ func kubernetesFacts(st *state.State, cluster intent.Path) *intent.KubernetesFac
 func isDescribed(st *state.State, fullName string, cluster *intent.Object) bool {
 	for p := range st.Lookup(state.ByService, fullName) {
 		service := st.Get(p)
-		if st.IsAppOnCluster(p.Group(), service.ServiceSpec().App, cluster) || plan.IsRetainedOn(st, service, cluster) {
+		if topology.IsAppOnCluster(st, p.Group(), service.ServiceSpec().App, cluster) || plan.IsRetainedOn(st, service, cluster) {
 			return true
 		}
 	}
@@ -109,8 +110,8 @@ func servicesClosedOnlyIn(st, other *state.State, path intent.Path) (services []
 			clusters = append(clusters, st.Get(cluster))
 		}
 	}
-	for service := range st.ServicesInNamespace(namespace) {
-		servers := st.Placement(service.Path.Group(), service.ServiceSpec().App)
+	for service := range topology.ServicesInNamespace(st, namespace) {
+		servers := topology.Placement(st, service.Path.Group(), service.ServiceSpec().App)
 		if slices.ContainsFunc(clusters, servers.Includes) {
 			services = append(services, service.Path)
 		}
@@ -219,7 +220,7 @@ func (c *policyDiff) voidedClosings(t *target, cluster intent.Path) (groups []in
 func (c *comparison) closureNotes() (out []string) {
 	add := func(st, other *state.State, unit intent.Path, effect string) {
 		if clusters := ClosedOnlyIn(st, other, unit); len(clusters) > 0 && c.after.canSee("", unit) {
-			out = append(out, "the undeclared pods in "+st.Namespace(unit)+" on "+st.DescribeClusters(clusters)+" "+effect)
+			out = append(out, "the undeclared pods in "+st.Namespace(unit)+" on "+topology.DescribeClusters(st, clusters)+" "+effect)
 		}
 	}
 	for _, unit := range c.units {
@@ -249,7 +250,7 @@ func (in *callQuery) checkUndeclared(name kubernetesName, cluster intent.Path) e
 			effect = "anyone in the cluster may be able to call it"
 		}
 		return intent.Errorf(intent.Invalid, "the Service %s/%s on %s is undeclared, so %s: add a Service document to %s",
-			namespace, name.service, st.DescribeClusters(clusters), effect, document.Name(group.Path))
+			namespace, name.service, topology.DescribeClusters(st, clusters), effect, document.Name(group.Path))
 	}
 	return nil
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // clusterGroups assigns names to cluster lists that are too long to spell out in a response.
@@ -49,7 +50,7 @@ func (g *clusterGroups) shorten(clusters []string) []string {
 		if st != g.fleet.states[0] && slices.Contains(st.RecordsOf(paths), nil) {
 			st = g.fleet.states[0]
 		}
-		g.byMembers[key] = st.NameClusters(&g.groups, paths)
+		g.byMembers[key] = topology.NameClusters(st, &g.groups, paths)
 	}
 	return g.byMembers[key]
 }

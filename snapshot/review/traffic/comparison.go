@@ -9,10 +9,11 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -148,7 +149,7 @@ const maxLocalChange = 50
 func (c *comparison) addNeighbors(clusters *clusterLists, st *state.State, service *intent.Object, changed []intent.Path) bool {
 	servers := serversNaming(st, service, changed)
 	if c.changesAdmittedAddresses(service) {
-		servers = st.ServerClusters(service)
+		servers = topology.ServerClusters(st, service)
 	}
 	if len(servers) > maxLocalChange {
 		return false
@@ -169,8 +170,8 @@ func (c *comparison) changesAdmittedAddresses(service *intent.Object) bool {
 		if len(client.ClientSpec().CIDRs) == 0 {
 			continue
 		}
-		wasPlaced := len(old.ClientClusters(client)) > 0
-		isPlaced := len(next.ClientClusters(client)) > 0
+		wasPlaced := len(topology.ClientClusters(old, client)) > 0
+		isPlaced := len(topology.ClientClusters(next, client)) > 0
 		if wasPlaced != isPlaced {
 			return true
 		}
@@ -190,11 +191,11 @@ func (c *comparison) addCallers(clusters *clusterLists, st *state.State, service
 // either to admit them or to exclude them from a pattern.
 func serversNaming(st *state.State, service *intent.Object, clusters []intent.Path) []intent.Path {
 	var servers [][]intent.Path
-	visibility := st.Visibility(service)
+	visibility := topology.VisibilityOf(st, service)
 	for _, cluster := range clusters {
 		isInSharedScope := st.Get(cluster) != nil && visibility.Scope().IsShared()
 		if isInSharedScope && clusterSpec(st, cluster).TrustDomain != intent.IstioTrustDomain {
-			return st.ServerClusters(service)
+			return topology.ServerClusters(st, service)
 		}
 		servers = append(servers, visibility.ServersFor(cluster))
 	}
@@ -240,7 +241,7 @@ func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []
 	}
 	raw := &o.IstioResourceSpec().Resource
 	namespace := st.ResourceNamespace(o)
-	if related, areKnown := st.RelatedByHost(o, math.MaxInt); areKnown {
+	if related, areKnown := topology.RelatedByHost(st, o, math.MaxInt); areKnown {
 		return related
 	}
 
@@ -261,12 +262,12 @@ func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []
 			out = append(out, plan.ClusterUnits(st, cluster)...)
 			continue
 		}
-		for _, group := range st.GroupsInNamespace(namespace, cluster) {
+		for _, group := range topology.GroupsInNamespace(st, namespace, cluster) {
 			for _, unit := range plan.UnitsAt(st, group.Path) {
 				out = append(out, unit.Path)
 			}
 		}
-		for _, client := range st.ClientsInNamespace(namespace, cluster) {
+		for _, client := range topology.ClientsInNamespace(st, namespace, cluster) {
 			out = append(out, client.Path.Service())
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -39,11 +40,11 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode v1.TLSMode, 
 		a.pods = pods{cluster: server, namespace: t.known.Namespace(t.service.Path), labels: plan.Labels(t.known.PodLabels(t.service))}
 	} else {
 		record := s.state.Get(server)
-		callerPlane := s.state.DataPlane(t.app.group, t.app.name, record)
+		callerPlane := topology.DataPlane(s.state, t.app.group, t.app.name, record)
 		spec = a.service.ServiceSpec()
 		isGateway := t.app.isGateway || intent.SelectsGateway(t.app.appLabel)
 		a.pods = s.podsCalledBy((callerPlane.HasZtunnel() || isGateway) && tlsMode == v1.TLSIstioMutual, a.service, server)
-		mayBeAmbient := s.state.DataPlane(a.service.Path.Group(), spec.App, record).HasZtunnel()
+		mayBeAmbient := topology.DataPlane(s.state, a.service.Path.Group(), spec.App, record).HasZtunnel()
 		hasWaypoint := a.pods.isTarget && !a.pods.bypassesWaypoint
 		isFromSidecar := callerPlane.HasSidecars() && !t.app.isGateway
 		if hasWaypoint && mayBeAmbient && isFromSidecar {
@@ -109,7 +110,7 @@ func (a *arrival) isMutualTLSOptional(d *departure) bool {
 	}
 	st := a.server.state
 	usesAutoMTLS := d.table == nil || d.table.UsesAutoMTLS()
-	return usesAutoMTLS || st.DataPlane(a.app.group, a.app.name, st.Get(a.cluster)).HasZtunnel()
+	return usesAutoMTLS || topology.DataPlane(st, a.app.group, a.app.name, st.Get(a.cluster)).HasZtunnel()
 }
 
 // acceptConnection compares the TLS mode of the client's proxy with that of the pods.
@@ -382,13 +383,13 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 	case a.eval.id == identity{}:
 		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set tlsMode to ISTIO_MUTUAL", a.service.Path),
 			"the service recognizes clients by their mutual TLS identity, and the call has no identity")
-	case !a.app.isGateway && !contains(st.Visibility(a.service).CallersOf(a.client, a.pods.cluster), from):
+	case !a.app.isGateway && !contains(topology.VisibilityOf(st, a.service).CallersOf(a.client, a.pods.cluster), from):
 		return a.outOfScope(a.callsOf(a.server, a.service))
 	}
 
 	client := plan.NewClient(st, a.client)
 	hasOtherAccount := client.ServiceAccount != "" && client.ServiceAccount != a.eval.id.account
-	if !st.RestrictsClient(a.client) || hasOtherAccount || clusterSpec(st, from).TrustDomain != a.eval.id.trustDomain {
+	if !topology.RestrictsClient(st, a.client) || hasOtherAccount || clusterSpec(st, from).TrustDomain != a.eval.id.trustDomain {
 		return refused(response.CauseIdentity, client.Path, a.editFix("Correct the client's serviceAccount", client.Path),
 			"%s doesn't match the caller's identity %s", a.name(client.Path), a.eval.id.describe())
 	}
@@ -490,7 +491,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	}
 	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
 	var clients []*intent.Object
-	for _, service := range st.IntentsOfService(a.service) {
+	for _, service := range topology.IntentsOfService(st, a.service) {
 		if _, hasPort := portOf(service.ServiceSpec(), a.port.Port); hasPort {
 			clients = slices.AppendSeq(clients, st.List(intent.KindClient, service.Path))
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A Dependency records that cross-cluster calls fail unless the clusters receive a change in a particular
@@ -124,7 +125,7 @@ func findEntrances(ctx context.Context, s *graphBuilder, next *state.State, unit
 		}
 		c := s.newServiceCalls(service)
 		remaining := map[string]bool{}
-		if successor := next.Successor(s.state, service); successor != nil {
+		if successor := topology.Successor(next, s.state, service); successor != nil {
 			for _, client := range clientsOfService(next, successor) {
 				remaining[client.ClientSpec().App] = true
 			}
@@ -135,7 +136,7 @@ func findEntrances(ctx context.Context, s *graphBuilder, next *state.State, unit
 			if remaining[client.ClientSpec().App] {
 				need = Always
 			}
-			for _, cluster := range c.among(s.state.ClientClusters(client)) {
+			for _, cluster := range c.among(topology.ClientClusters(s.state, client)) {
 				if s.work > maxWork {
 					return nil, ErrTooLarge
 				}
@@ -157,7 +158,7 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 	gatewayPorts := r.GatewayPorts()
 	id := from.identityOn(c.state, cluster)
 	_, byName := routesByName(r, from, cluster)
-	if len(byName) > 0 && len(c.state.ServerClusters(c.service)) > 1 {
+	if len(byName) > 0 && len(topology.ServerClusters(c.state, c.service)) > 1 {
 		need = min(need, ByName)
 	}
 	for _, route := range append(r.OfCaller(from.Caller, port), byName...) {

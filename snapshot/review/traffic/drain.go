@@ -10,8 +10,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -108,13 +109,14 @@ func (c *comparison) drains() (out []response.Drain) {
 
 		var servers, drained []string
 		classes := c.fleet.divisionOf(service)
-		for _, cluster := range classes.among(s.state.ServerClusters(service)) {
+		for _, cluster := range classes.among(topology.ServerClusters(s.state, service)) {
 			record := old.Get(cluster)
-			isNewPlace := record == nil || (previous != nil && !old.IsAppOnCluster(path.Group(), previous.ServiceSpec().App, record))
+			isNewPlace := record == nil ||
+				(previous != nil && !topology.IsAppOnCluster(old, path.Group(), previous.ServiceSpec().App, record))
 			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) {
 				continue
 			}
-			if !s.state.DataPlane(path.Group(), service.ServiceSpec().App, s.state.Get(cluster)).HasSidecars() {
+			if !topology.DataPlane(s.state, path.Group(), service.ServiceSpec().App, s.state.Get(cluster)).HasSidecars() {
 				continue
 			}
 			servers = append(servers, cluster.ClusterName())
@@ -154,7 +156,7 @@ func (c *comparison) drains() (out []response.Drain) {
 // example because they can now fail over.
 func (c *comparison) reroutedClusters(before, after *intent.Object) (names []string) {
 	old, next := c.before.state, c.after.state
-	for _, cluster := range c.fleet.divisionOf(after).amongCallers(after, next.ServerClusters(after)) {
+	for _, cluster := range c.fleet.divisionOf(after).amongCallers(after, topology.ServerClusters(next, after)) {
 		if old.Get(cluster) == nil || !c.fleet.canSee(cluster, after.Path) {
 			continue
 		}
@@ -211,7 +213,7 @@ func (s *graphBuilder) httpsServers(units []intent.Path) map[serviceOnCluster]st
 		if !owner.ServiceSpec().IsExposed() {
 			continue
 		}
-		for _, cluster := range s.finestDivision().among(s.state.ServerClusters(owner)) {
+		for _, cluster := range s.finestDivision().among(topology.ServerClusters(s.state, owner)) {
 			server, credential := plan.HTTPSServer(s.state, owner, s.state.Get(cluster))
 			fingerprint := fmt.Sprint(credential, server.Hosts)
 			for _, service := range server.Services {

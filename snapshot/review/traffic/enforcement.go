@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -73,7 +74,7 @@ func isStillAdmitted(key callKey, cluster intent.Path, before, after *graphBuild
 		return other.Namespace == call.caller.Namespace && other.account == call.caller.account
 	}
 	client := after.state.Get(call.caller.Client)
-	isStillPlaced := client != nil && contains(after.state.ClientClusters(client), cluster)
+	isStillPlaced := client != nil && contains(topology.ClientClusters(after.state, client), cluster)
 	if isStillPlaced && slices.ContainsFunc(c.callersOf(client), isSame) {
 		return false // it is still a client, and has only lost one of the service's names
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Explain reports whether a call succeeds, and why. If q is invalid, it returns an [intent.Error].
@@ -37,14 +38,14 @@ func (in *callQuery) explainOnCluster(ctx context.Context, q Question) (*respons
 	}
 
 	isApp := s.app.name != "" && !s.app.isGateway
-	isUnplaced := isApp && !contains(s.known.ClustersOfApp(s.app.group, s.app.name), s.cluster)
+	isUnplaced := isApp && !contains(topology.ClustersOfApp(s.known, s.app.group, s.app.name), s.cluster)
 	if isUnplaced && !s.known.IsShutOut(s.cluster) && e.Cause != response.CauseClientNotPlaced {
 		e.Notes = append(e.Notes, fmt.Sprintf("App %s is not placed on %s. It is evaluated as a workload in namespace %s on that cluster.",
 			s.app.name, intent.FormatClusters(e.Cluster), s.app.namespace))
 	}
 
 	if !s.isExternal() {
-		spec := intent.MergeServiceSpecs(s.known.IntentsOfService(s.service))
+		spec := intent.MergeServiceSpecs(topology.IntentsOfService(s.known, s.service))
 		isHeadlessHTTP := spec.Headless && s.port.Protocol.IsHTTP()
 		if isHeadlessHTTP && spec.HasSidecar() && intent.RestrictsCallers(s.service) {
 			e.Notes = append(e.Notes, fmt.Sprintf("This answer is for calls by name. Calls to a pod's IP address are refused, because sidecars send them without mutual TLS on an HTTP or gRPC port. "+

@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -129,7 +130,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 		for _, service := range slices.AppendSeq(slices.Collect(st.List(intent.KindService, "")), st.List(intent.KindExternalService, "")) {
 			group := service.Path.Group()
 			for _, p := range st.Get(group).GroupSpec().Placements {
-				clusters := st.ClustersOfApp(group, p.App)
+				clusters := topology.ClustersOfApp(st, group, p.App)
 				if len(clusters) == 0 {
 					continue
 				}

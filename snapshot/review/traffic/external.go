@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -19,7 +20,7 @@ import (
 // namespace on its cluster. The app's own external services come first. Port 0 matches any port.
 func (s *subject) externalServicesIn(st *state.State) []*intent.Object {
 	var own, others []*intent.Object
-	for _, group := range st.GroupsInNamespace(s.app.namespace, s.cluster) {
+	for _, group := range topology.GroupsInNamespace(st, s.app.namespace, s.cluster) {
 		for o := range st.List(intent.KindExternalService, group.Path) {
 			spec := o.ExternalServiceSpec()
 			isCalled := cmp.Or(s.port.Port, spec.Port) == spec.Port && matchesHost(s.host, spec.Host)
@@ -40,7 +41,7 @@ func (s *subject) findPortCutter(st *state.State) (cutter *intent.Object) {
 	cluster := st.Get(s.cluster)
 	for p := range st.Lookup(state.ByExternalService, s.app.namespace+"/"+s.host) {
 		switch o := st.Get(p); {
-		case !plan.Concerns(st, o, cluster) || st.IsLeftOut(o, state.WholeIntent, s.cluster):
+		case !plan.Concerns(st, o, cluster) || topology.IsLeftOut(st, o, topology.WholeIntent, s.cluster):
 		case o.ExternalServiceSpec().Port == s.port.Port:
 			return nil
 		case cutter == nil && plan.HasVirtualAddress(st, o, cluster):

@@ -8,8 +8,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -105,9 +106,9 @@ func (f *fleet) divisionBy(r relevance) *division {
 // routedClusters returns the clusters that the routes of a service treat individually: the clusters that a traffic
 // split names and, if the service has locality weights, all clusters that run the service.
 func routedClusters(st *state.State, service *intent.Object) (out []intent.Path) {
-	services := st.IntentsOfService(service)
+	services := topology.IntentsOfService(st, service)
 	if spec := intent.MergeServiceSpecs(services); spec.HasLocality() && len(spec.TrafficPolicy.Locality.Weights) > 0 {
-		out = st.ServerClusters(service)
+		out = topology.ServerClusters(st, service)
 	}
 	for _, rule := range plan.RoutingRules(st, services) {
 		for _, split := range rule.Spec.Split {
@@ -144,16 +145,16 @@ func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 		switch unit := st.Get(path); {
 		case unit == nil:
 		case unit.Kind() == intent.KindExternalService:
-			c.Add(st.ExternalServiceClusters(unit))
+			c.Add(topology.ExternalServiceClusters(st, unit))
 		case unit.Kind() == intent.KindService:
 			apps.Insert(state.App{Group: path.Group(), Name: unit.ServiceSpec().App})
 			for client := range st.List(intent.KindClient, path) {
-				apps.Insert(state.ClientApp(client))
+				apps.Insert(topology.ClientApp(client))
 			}
 		}
 	}
 	for app := range apps {
-		c.Add(st.ClustersOfApp(app.Group, app.Name))
+		c.Add(topology.ClustersOfApp(st, app.Group, app.Name))
 	}
 }
 
@@ -162,10 +163,10 @@ func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, server intent.Path) {
 	c.Add([]intent.Path{server})
 	for _, service := range services {
-		if !contains(st.ServerClusters(service), server) {
+		if !contains(topology.ServerClusters(st, service), server) {
 			continue
 		}
-		visibility := st.Visibility(service)
+		visibility := topology.VisibilityOf(st, service)
 		for client := range st.List(intent.KindClient, service.Path) {
 			c.Add(visibility.CallersOf(client, server))
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -73,7 +74,7 @@ func (in *callQuery) keptPoliciesOf(st *state.State, service *intent.Object) []v
 	if isKnown {
 		return kept
 	}
-	for _, other := range st.PodServices(service) { // a policy selects pods, and not a service
+	for _, other := range topology.PodServices(st, service) { // a policy selects pods, and not a service
 		if other == service || in.canRead(other.Path) {
 			kept = append(kept, other.ServiceSpec().KeptPolicies...)
 		}

@@ -11,12 +11,13 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -84,7 +85,7 @@ func isRevocation(e fleettest.Edit, lost LostCall, cluster intent.Path) bool {
 	if service == nil || !strings.HasSuffix(lost.outcome, allowsNothing) {
 		return false
 	}
-	services := append(slices.Collect(e.Old.ServicesWithCommonPods(service)), service)
+	services := append(slices.Collect(topology.ServicesWithCommonPods(e.Old, service)), service)
 	return slices.ContainsFunc(e.Changes, func(c state.Change) bool {
 		switch c.Path.Kind() {
 		case intent.KindClient, intent.KindClientRule:
@@ -94,7 +95,7 @@ func isRevocation(e fleettest.Edit, lost LostCall, cluster intent.Path) bool {
 				return len(client.ClientSpec().CIDRs) > 0 || c.Old.ClusterSpec().TrustDomain == clusterSpec(e.Old, cluster).TrustDomain
 			}
 			return c.Path != cluster && slices.ContainsFunc(services, func(o *intent.Object) bool {
-				return slices.ContainsFunc(e.Old.ClientsOn(o.Path, c.Old), admittedCaller)
+				return slices.ContainsFunc(topology.ClientsOn(e.Old, o.Path, c.Old), admittedCaller)
 			})
 		}
 		return false
@@ -195,7 +196,7 @@ func TestClustersOfOneClassHaveTheSamePolicies(t *testing.T) {
 			return out
 		}
 		for service := range st.List(intent.KindService, "") {
-			for _, cluster := range st.RecordsOf(st.ServerClusters(service)) {
+			for _, cluster := range st.RecordsOf(topology.ServerClusters(st, service)) {
 				want := describe(generate.SidecarPolicies(plan.SidecarAccess(st, service, cluster)))
 				if d := cmp.Diff(want, describe(s.generatedPolicies(service, cluster, false))); d != "" {
 					t.Fatalf("RAPID_SEED=%d: %s on %s (-own +shared):\n%s", seed, service.Path, cluster.Path, d)

@@ -10,8 +10,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -39,7 +40,7 @@ type graphBuilder struct {
 	verdicts      map[verdictKey]verdict
 	exposed       map[intent.Path][]intent.Path // by service, see [serviceCalls.exposedServers]
 	groupPlans    map[groupOnCluster]*plan.Unit
-	conflicts     map[intent.Path][]state.Conflict // by unit
+	conflicts     map[intent.Path][]topology.Conflict // by unit
 }
 
 type groupOnCluster struct{ group, cluster intent.Path }
@@ -62,14 +63,14 @@ func newGraphBuilder(st *state.State, f *fleet) *graphBuilder {
 		exposed:       map[intent.Path][]intent.Path{},
 		generated:     map[*intent.Object]servicePolicies{},
 		groupPlans:    map[groupOnCluster]*plan.Unit{},
-		conflicts:     map[intent.Path][]state.Conflict{},
+		conflicts:     map[intent.Path][]topology.Conflict{},
 	}
 }
 
 // conflictsOf returns the conflicts of a unit, which need not exist.
-func (s *graphBuilder) conflictsOf(unit intent.Path) []state.Conflict {
+func (s *graphBuilder) conflictsOf(unit intent.Path) []topology.Conflict {
 	if _, isKnown := s.conflicts[unit]; !isKnown {
-		s.conflicts[unit] = s.state.Conflicts(s.state.Get(unit))
+		s.conflicts[unit] = topology.Conflicts(s.state, s.state.Get(unit))
 	}
 	return s.conflicts[unit]
 }
@@ -152,7 +153,7 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 	from := s.appNode(unit.Path.Group(), spec.App)
 	to := s.otherNode(response.NodeHost, spec.Host)
 	key := callKey{from: from, to: to, host: spec.Host, port: spec.Port}
-	for _, cluster := range s.divisionOf(unit).among(s.state.ExternalServiceClusters(unit)) {
+	for _, cluster := range s.divisionOf(unit).among(topology.ExternalServiceClusters(s.state, unit)) {
 		if !s.canSee(cluster, unit.Path) {
 			continue
 		}
@@ -182,7 +183,7 @@ func (s *graphBuilder) addExternalService(unit *intent.Object) {
 			way.Possible = false
 			way.Problems = append(way.Problems, reason)
 		}
-		if s.state.IsLeftOut(unit, state.WholeIntent, cluster) {
+		if topology.IsLeftOut(s.state, unit, topology.WholeIntent, cluster) {
 			way.Possible = false
 			way.Problems = append(way.Problems, "the external service is omitted because of a conflict")
 		}

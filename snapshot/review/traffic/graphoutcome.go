@@ -9,7 +9,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -263,7 +264,7 @@ func (x *graphExplainer) nameClasses(list *callerClasses, classes [][]intent.Pat
 	}
 	if list.names[key.String()] == nil {
 		clusters := sorted.Unique(slices.Concat(classes...))
-		list.names[key.String()] = x.latest.NameClusters(&x.graph.ClusterGroups, clusters)
+		list.names[key.String()] = topology.NameClusters(x.latest, &x.graph.ClusterGroups, clusters)
 	}
 	return list.names[key.String()]
 }

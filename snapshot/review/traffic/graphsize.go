@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // An arrow stands for all calls from one node to another.
@@ -54,7 +55,7 @@ func MeasureGraph(ctx context.Context, st *state.State, q Query) (*response.Grap
 // addClientArrow is a [clientCollector]. A graph shows a declared client's calls whether or not they succeed, so it adds
 // one call from one cluster, without details.
 func (q *Query) addClientArrow(c *serviceCalls, client *intent.Object, ports []v1.ServicePort) {
-	clusters := c.among(c.state.ClientClusters(client))
+	clusters := c.among(topology.ClientClusters(c.state, client))
 	selected := slices.IndexFunc(clusters, func(cluster intent.Path) bool {
 		return (q.Cluster == "" || q.Cluster == cluster) && c.canSee(cluster, c.service.Path, client.Path)
 	})

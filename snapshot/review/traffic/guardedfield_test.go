@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -136,7 +137,7 @@ func findOpenings(d *diff.Diff) string {
 		before, after := newClusterView(d, d.Old, cluster.Path), newClusterView(d, d.New, cluster.Path)
 		for service := range d.Old.List(intent.KindService, "") {
 			hasWaypoint := plan.WaypointOf(d.Old, service, cluster) != "" // its policies select no pods, and equal a sidecar's
-			if contains(d.Old.ServerClusters(service), cluster.Path) && !hasWaypoint {
+			if contains(topology.ServerClusters(d.Old, service), cluster.Path) && !hasWaypoint {
 				pods := &target{namespace: d.Old.Namespace(service.Path), labels: intent.LabelPairs(d.Old.PodLabels(service))}
 				found = append(found, podOpenings(before.selecting(pods), after.selecting(pods), callers)...)
 				found = append(found, gatewayOpenings(before, after, service.Path)...)
@@ -241,7 +242,7 @@ func allowsMore(before, after response.Access) bool {
 
 // gatewayOpenings compares what the gateways pass on to a service. A kept ALLOW policy may admit all of that.
 func gatewayOpenings(before, after clusterView, service intent.Path) (found []string) {
-	if after.state.Get(service) == nil || !contains(after.state.ServerClusters(after.state.Get(service)), after.record.Path) {
+	if after.state.Get(service) == nil || !contains(topology.ServerClusters(after.state, after.state.Get(service)), after.record.Path) {
 		return nil
 	}
 	strength := map[v1.TLSMode]int{v1.TLSSimple: 1, v1.TLSMutual: 2}
@@ -292,7 +293,7 @@ func originationOpenings(before, after clusterView) (found []string) {
 		spec := service.ExternalServiceSpec()
 		old, next := originations(before, spec.Host), originations(after, spec.Host)
 		isWeaker := (len(old) > 0 && len(next) == 0) || (slices.ContainsFunc(old, namesCA) && !slices.ContainsFunc(next, namesCA))
-		if isWeaker && after.state.IsAppOnCluster(service.Path.Group(), spec.App, after.record) {
+		if isWeaker && topology.IsAppOnCluster(after.state, service.Path.Group(), spec.App, after.record) {
 			found = append(found, "calls to "+spec.Host+" lose TLS or their CA")
 		}
 	}

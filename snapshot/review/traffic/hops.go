@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -35,7 +36,7 @@ func (s *subject) serviceIn(st *state.State) *intent.Object {
 		}
 	}
 
-	for o := range st.ServicesSelecting(s.known.Namespace(s.service.Path), s.known.PodLabels(s.service)) {
+	for o := range topology.ServicesSelecting(st, s.known.Namespace(s.service.Path), s.known.PodLabels(s.service)) {
 		other := o.ServiceSpec()
 		hasMoved := o.Path.Project() == s.service.Path.Project() && st.Host(o) == s.known.Host(s.service)
 		hasSameName := o.Path.Group() == s.service.Path.Group() && other.ServiceName == spec.ServiceName
@@ -83,7 +84,7 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	record := s.state.Get(t.cluster)
 	service := t.serviceIn(s.state)
 	from := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}
-	plane := s.state.DataPlane(t.app.group, t.app.name, record)
+	plane := topology.DataPlane(s.state, t.app.group, t.app.name, record)
 	isAmbient := !plane.HasSidecars()
 	name := t.kubernetesName
 	domain := clusterSpec(t.latest, t.cluster).ClusterDomain
@@ -99,7 +100,7 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
 		d.name = t.newHop(response.HopName, t.cluster,
 			refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ShortClusterName(), t.host, t.port.Port))
-		if contains(t.known.ServerClusters(t.service), t.cluster) {
+		if contains(topology.ServerClusters(t.known, t.service), t.cluster) {
 			d.name.Outcome = passes("only Kubernetes resolves the Service %s", spec.ServiceName)
 			d.routes = directRoutes(t.cluster, spec.EffectiveTLSMode())
 		}
@@ -113,7 +114,7 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	port, _ := portOf(service.ServiceSpec(), t.port.Port)
 	who := plan.Caller{Namespace: t.app.namespace, Labels: t.app.labels(), Plane: plane}
-	if client := t.app.clientIn(s.state, service); client != nil && contains(s.state.ClientClusters(client), t.cluster) {
+	if client := t.app.clientIn(s.state, service); client != nil && contains(topology.ClientClusters(s.state, client), t.cluster) {
 		who.Client = client.Path
 	}
 	host := r.Host
@@ -164,7 +165,7 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	if r.SkipsRoutes(who) {
 		d.name.Outcome = passes("the gateway %s calls %s, provided that one of your own routes leads there", &t.app, host)
-		if len(plan.RoutingRules(s.state, s.state.IntentsOfService(service))) > 0 {
+		if len(plan.RoutingRules(s.state, topology.IntentsOfService(s.state, service))) > 0 {
 			t.addNote("The service's routes don't apply, because a gateway follows only your own route.")
 		}
 	}
@@ -224,7 +225,7 @@ func (t *trace) departFromGateway(r *plan.CallerRoutes, isLocal bool) departure 
 // hidingGroup returns the group whose Sidecar hides host, in hostNamespace, from the proxies in namespace. It
 // returns "" if the host is visible.
 func hidingGroup(s *graphBuilder, cluster *intent.Object, namespace, hostNamespace, host string) intent.Path {
-	group := s.state.SidecarScopeGroup(namespace, cluster.Path)
+	group := topology.SidecarScopeGroup(s.state, namespace, cluster.Path)
 	if group == nil {
 		return ""
 	}
@@ -256,7 +257,7 @@ func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 	servers := c.visibility.ServersFor(t.cluster)
 	if len(servers) == 0 {
 		own, hasValue := intent.ScopeValue(scope, c.state.Get(t.cluster))
-		for _, cluster := range shutOutClusters(c.state, c.state.Placement(service.Group(), app)) {
+		for _, cluster := range shutOutClusters(c.state, topology.Placement(c.state, service.Group(), app)) {
 			value, _ := intent.ScopeValue(scope, c.state.Get(cluster))
 			isFleetWide := scope == v1.ScopeDefault || scope == v1.ScopeFleet
 			if isFleetWide || (hasValue && value == own) {
@@ -313,7 +314,7 @@ func (t *trace) explainUndeclared(st *state.State, service *intent.Object) respo
 	switch record := st.Get(t.cluster); {
 	case record.IsShutOut():
 		return shutOut(record)
-	case isApp && (record == nil || !st.IsAppOnCluster(t.app.group, t.app.name, record)):
+	case isApp && (record == nil || !topology.IsAppOnCluster(st, t.app.group, t.app.name, record)):
 		fix := t.editFix("Add the app to the group's placements", t.app.group)
 		return refused(response.CauseClientNotPlaced, t.app.group, fix, "%s is not placed on %s", &t.app, t.cluster.ShortClusterName())
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // A kubernetesName is a host of the form SERVICE.NAMESPACE, SERVICE.NAMESPACE.svc or SERVICE.NAMESPACE.svc.DOMAIN.
@@ -55,8 +56,8 @@ func (in *callQuery) findKubernetesService(s *subject, q *Question) error {
 	if len(candidates) == 0 {
 		return in.checkUndeclared(*name, q.Cluster)
 	}
-	local := slices.IndexFunc(candidates, func(o *intent.Object) bool { return contains(s.known.ServerClusters(o), q.Cluster) })
-	called := slices.IndexFunc(candidates, func(o *intent.Object) bool { return contains(s.known.ServiceClusters(o), q.Cluster) })
+	local := slices.IndexFunc(candidates, func(o *intent.Object) bool { return contains(topology.ServerClusters(s.known, o), q.Cluster) })
+	called := slices.IndexFunc(candidates, func(o *intent.Object) bool { return contains(topology.ServiceClusters(s.known, o), q.Cluster) })
 	s.service = candidates[max(0, called)]
 	s.kubernetesName = name
 	if local >= 0 {

@@ -11,10 +11,11 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -276,17 +277,17 @@ func (c *policyDiff) undeliveredParts(
 	}
 
 	out := map[loss][]intent.Path{}
-	for _, conflict := range c.next.Conflicts(current) {
-		if !conflict.IsLost || conflict.Part == state.PolicyNamePart {
+	for _, conflict := range topology.Conflicts(c.next, current) {
+		if !conflict.IsLost || conflict.Part == topology.PolicyNamePart {
 			continue
 		}
 		had := plan.UnitClusters(c.old, previous)
-		affectsCallers := conflict.Part == state.RoutingPart || conflict.Part == state.ServicePart
+		affectsCallers := conflict.Part == topology.RoutingPart || conflict.Part == topology.ServicePart
 		if unit.Kind() == intent.KindService && !affectsCallers {
-			had = c.old.ServerClusters(previous)
+			had = topology.ServerClusters(c.old, previous)
 		}
 		losing := slices.DeleteFunc(slices.Clone(conflict.Clusters), func(cluster intent.Path) bool {
-			return !contains(had, cluster) || c.old.IsLeftOut(previous, conflict.Part, cluster)
+			return !contains(had, cluster) || topology.IsLeftOut(c.old, previous, conflict.Part, cluster)
 		})
 
 		other := "the cluster record"
@@ -416,12 +417,12 @@ func (l *losses) sentences(old *state.State) (out []string) {
 			out = append(out, first.opening)
 		case first.isCall:
 			callers := joinWith(abbreviate(selectors, "apps"), " and ")
-			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+callers+first.closing)
+			out = append(out, "on "+topology.DescribeClusters(old, clusters)+": "+first.opening+" "+callers+first.closing)
 		case first.namespace == "":
-			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening)
+			out = append(out, "on "+topology.DescribeClusters(old, clusters)+": "+first.opening)
 		default:
 			affectedPods := describePods(first.namespace, selectors)
-			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+affectedPods+first.closing)
+			out = append(out, "on "+topology.DescribeClusters(old, clusters)+": "+first.opening+" "+affectedPods+first.closing)
 		}
 	}
 	return out

@@ -14,10 +14,11 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -36,7 +37,7 @@ type LostCall struct {
 
 // Describe returns a sentence about the call. st provides the labels of the clusters.
 func (c *LostCall) Describe(st *state.State) string {
-	return "on " + st.DescribeClusters(c.clusters) + ": calls from " + c.caller + c.outcome
+	return "on " + topology.DescribeClusters(st, c.clusters) + ": calls from " + c.caller + c.outcome
 }
 
 // LostCalls returns the calls that d breaks. It reads the same graphs as the plan of a dry run. The sentences
@@ -223,7 +224,7 @@ func (c *comparison) lostCall(key callKey, successors []callKey, cluster string,
 	if from.Kind == response.NodeOutside && len(successors) == 0 {
 		service := next.Get(c.before.calls[key].intent)
 		isExposed := service != nil && service.ServiceSpec().IsExposed()
-		if !isExposed || !next.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
+		if !isExposed || !topology.IsAppOnCluster(next, service.Path.Group(), service.ServiceSpec().App, record) {
 			return LostCall{}, false
 		}
 		return LostCall{

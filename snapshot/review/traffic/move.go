@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -20,7 +21,7 @@ func callsLostByMove(old, next *state.State, c state.Change) (out []LostCall) {
 		return nil
 	}
 	var heirs []*intent.Object
-	for p := range next.ServicesOwningHost(host) {
+	for p := range topology.ServicesOwningHost(next, host) {
 		isNewOwner := old.Get(p) == nil || old.Host(old.Get(p)) != host
 		if isNewOwner && p.Group() != c.Path.Group() {
 			heirs = append(heirs, next.Get(p))
@@ -32,11 +33,11 @@ func callsLostByMove(old, next *state.State, c state.Change) (out []LostCall) {
 
 	for client := range old.List(intent.KindClient, c.Path) {
 		group, app := intent.ClientGroup(client), client.ClientSpec().App
-		clusters := state.CommonClusters(old.ClientClusters(client), next.ClustersOfApp(group, app))
+		clusters := state.CommonClusters(topology.ClientClusters(old, client), topology.ClustersOfApp(next, group, app))
 		for _, heir := range heirs {
 			for successor := range next.List(intent.KindClient, heir.Path) {
 				if includesClient(plan.NewClient(next, successor), plan.NewClient(old, client)) {
-					clusters = withoutClusters(clusters, next.ClientClusters(successor))
+					clusters = withoutClusters(clusters, topology.ClientClusters(next, successor))
 				}
 			}
 		}

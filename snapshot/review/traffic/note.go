@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -27,7 +28,7 @@ func (c *comparison) notes() (out []string) {
 			continue
 		}
 		classes := c.fleet.divisionOf(service)
-		servers := slices.DeleteFunc(classes.among(next.ServerClusters(service)), func(cluster intent.Path) bool {
+		servers := slices.DeleteFunc(classes.among(topology.ServerClusters(next, service)), func(cluster intent.Path) bool {
 			return !after.canSee(cluster, path)
 		})
 		for _, cluster := range servers {
@@ -92,8 +93,8 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 	if service == nil || st.Get(service.Path.Group()).GroupSpec().ServiceAccounts[service.ServiceSpec().App] != "" {
 		return false
 	}
-	visibility := st.Visibility(service)
-	servers := st.ServerClusters(service)
+	visibility := topology.VisibilityOf(st, service)
+	servers := topology.ServerClusters(st, service)
 	if !visibility.Scope().IsShared() { // every server cluster has the same callers, apart from itself, so checking two is enough
 		servers = servers[:min(2, len(servers))]
 	}
@@ -155,12 +156,12 @@ func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Pat
 	record := s.state.Get(cluster)
 	var listed []int
 	isRestricted := false
-	for service := range s.state.ServicesSelecting(namespace, appLabel) {
+	for service := range topology.ServicesSelecting(s.state, namespace, appLabel) {
 		spec := service.ServiceSpec()
 		if !spec.HasSidecar() {
 			continue
 		}
-		if record == nil || !s.state.IsAppOnCluster(service.Path.Group(), spec.App, record) {
+		if record == nil || !topology.IsAppOnCluster(s.state, service.Path.Group(), spec.App, record) {
 			continue
 		}
 		open = append(open, spec.OpenPorts...)

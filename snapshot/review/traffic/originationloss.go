@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -21,7 +22,8 @@ func originationLosses(old, next *state.State, unit intent.Path) map[loss][]inte
 	}
 	spec := before.ExternalServiceSpec()
 	calls := fmt.Sprintf("calls from %s to %s:%d", spec.App, spec.Host, spec.Port)
-	placed := state.CommonClusters(old.ClustersOfApp(unit.Group(), spec.App), next.ClustersOfApp(unit.Group(), spec.App))
+	placed := state.CommonClusters(topology.ClustersOfApp(old, unit.Group(), spec.App),
+		topology.ClustersOfApp(next, unit.Group(), spec.App))
 
 	out := map[loss][]intent.Path{}
 	for _, cluster := range next.RecordsOf(placed) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -51,9 +52,9 @@ func (p *protection) exposureAt(port int) (e exposure) {
 		e.keepsAllowPolicy = e.keepsAllowPolicy || intent.KeepsAllowPolicy(service)
 		if slices.ContainsFunc(spec.AllPorts(), func(p v1.ServicePort) bool { return p.PodPort() == port }) {
 			e.isExposed = e.isExposed || spec.IsExposed()
-			e.limitsAddresses = e.limitsAddresses || p.state.RestrictsAddresses(service)
+			e.limitsAddresses = e.limitsAddresses || topology.RestrictsAddresses(p.state, service)
 			e.needsToken = e.needsToken || spec.NeedsOutsideToken()
-			admitsGateway = admitsGateway || p.state.GatewayClient(service.Path) != nil
+			admitsGateway = admitsGateway || topology.GatewayClient(p.state, service.Path) != nil
 		}
 	}
 	if admitsGateway && !e.isExposed { // cidrs and jwt restrict only the callers that use the generated routes

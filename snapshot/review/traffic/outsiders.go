@@ -9,8 +9,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -35,7 +36,7 @@ func (in *callQuery) describeOutsiders(s *subject, states []*state.State) (notes
 			clusters := slices.DeleteFunc(sorted.Unique(found.clusters[access]), isDescribed)
 			if len(clusters) > 0 {
 				described[access] = state.UniteClusters(described[access], clusters)
-				where := st.DescribeClusters(clusters)
+				where := topology.DescribeClusters(st, clusters)
 				notes = append(notes, fmt.Sprintf("%s %s, for %s: %s.", lead, where, access.callers, access.permissions))
 			}
 		}
@@ -56,9 +57,9 @@ type outsiders struct {
 // newOutsiders finds the access to service. It uses up builder, which must be empty.
 func newOutsiders(builder *graphBuilder, service *intent.Object) *outsiders {
 	st := builder.state
-	onSamePods := append(slices.Collect(st.ServicesWithCommonPods(service)), service)
+	onSamePods := append(slices.Collect(topology.ServicesWithCommonPods(st, service)), service)
 	var podPorts []string
-	for _, part := range st.IntentsOfService(service) {
+	for _, part := range topology.IntentsOfService(st, service) {
 		podPorts = append(podPorts, plan.TargetPorts(part.ServiceSpec().AllPorts())...)
 	}
 	hasOtherPorts := func(o *intent.Object) bool { return len(plan.CommonPorts(podPorts, o)) == 0 }
@@ -68,7 +69,7 @@ func newOutsiders(builder *graphBuilder, service *intent.Object) *outsiders {
 	var servers clusterLists
 	for _, o := range onSamePods {
 		units = append(units, o.Path)
-		servers.Add(st.ServerClusters(o))
+		servers.Add(topology.ServerClusters(st, o))
 	}
 	builder.choose(units, servers.Union())
 
@@ -93,7 +94,7 @@ func (o *outsiders) add(access outsideAccess, d *division, representative string
 // addOnServers records access on the clusters of service that the user may see.
 func (o *outsiders) addOnServers(access outsideAccess, service *intent.Object) {
 	d := o.builder.divisionOf(service)
-	for _, cluster := range d.among(o.builder.state.ServerClusters(service)) {
+	for _, cluster := range d.among(topology.ServerClusters(o.builder.state, service)) {
 		if o.builder.canSee(cluster, service.Path) {
 			o.add(access, d, cluster.ClusterName())
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -41,7 +42,7 @@ func principalPatterns(st *state.State, service, cluster intent.Path) (out []pri
 		return nil
 	}
 	for o := range st.List(intent.KindClient, service) {
-		if !st.MayHavePatterns(o) {
+		if !topology.MayHavePatterns(st, o) {
 			continue
 		}
 		client := plan.NewClient(st, o)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 
@@ -36,9 +37,9 @@ func (s *graphBuilder) podSettingsOf(service *intent.Object, port int, cluster i
 	for _, o := range s.policiesOf(pods) {
 		settings.filtersPaths = settings.filtersPaths || generate.FiltersPaths(o.Config, ports[i].PodPort())
 	}
-	for other := range s.state.ServicesSelecting(pods.namespace, s.state.PodLabels(service)) {
+	for other := range topology.ServicesSelecting(s.state, pods.namespace, s.state.PodLabels(service)) {
 		spec := other.ServiceSpec()
-		if other.Path != service.Path && s.state.IsAppOnCluster(other.Path.Group(), spec.App, s.state.Get(cluster)) {
+		if other.Path != service.Path && topology.IsAppOnCluster(s.state, other.Path.Group(), spec.App, s.state.Get(cluster)) {
 			settings.otherJWT = append(settings.otherJWT, spec.JWT...)
 		}
 	}
@@ -64,8 +65,8 @@ func (c callVersions) changedPodSettings() (change podChange) {
 
 	client := c.next.caller.Client
 	hasSameRules := client == "" || (c.before.state.Get(client) != nil && c.isSameClient(client))
-	oldServers := c.before.state.ServerClusters(old)
-	for _, cluster := range c.next.division.among(c.after.state.ServerClusters(next)) {
+	oldServers := topology.ServerClusters(c.before.state, old)
+	for _, cluster := range c.next.division.among(topology.ServerClusters(c.after.state, next)) {
 		if _, wasServer := slices.BinarySearch(oldServers, cluster); !wasServer {
 			continue
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
@@ -68,7 +69,7 @@ type rawNamespace struct {
 // policiesOf returns the policies of an Istio resource or a generator's result.
 func (c *policyDiff) policiesOf(st *state.State, unit *intent.Object) []rawPolicy {
 	if unit.Kind() != intent.KindIstioResource { // not cached, because the owners of a generator's objects depend on the State
-		hasOtherOwner := func(o plan.RawObject) bool { return st.OwnerOf(unit, o.Object) != "" }
+		hasOtherOwner := func(o plan.RawObject) bool { return topology.OwnerOf(st, unit, o.Object) != "" }
 		return decodePolicies(unit, slices.DeleteFunc(plan.GeneratedObjects(unit), hasOtherOwner)...)
 	}
 
@@ -127,7 +128,7 @@ func (c *policyDiff) resourcesIn(st *state.State, namespace string) []rawPolicy 
 		return out
 	}
 	for _, id := range protectionTypes {
-		for unit := range st.ResourcesIn(resource.Types[id].Group, resource.Types[id].Kind, namespace) {
+		for unit := range topology.ResourcesIn(st, resource.Types[id].Group, resource.Types[id].Kind, namespace) {
 			out = append(out, c.policiesOf(st, unit)...)
 		}
 	}
@@ -167,7 +168,7 @@ func (c *policyDiff) targets(units []intent.Path) []*target {
 			case unit.Kind() == intent.KindService:
 				clusters := c.only
 				if clusters == nil {
-					clusters = st.ServerClusters(unit)
+					clusters = topology.ServerClusters(st, unit)
 				}
 				add(st.Namespace(path), intent.LabelPairs(st.PodLabels(unit)), clusters)
 			case unit.Kind() == intent.KindIstioResource, unit.Kind() == intent.KindGeneratorResult:
@@ -252,7 +253,7 @@ func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add a
 	addIfSelected(policy.Namespace, policy.labels, reach.local)
 	addIfSelected(allNamespaces, policy.labels, reach.meshWide)
 	if len(reach.meshWide) > 0 && policy.Type.ID == resource.AuthorizationPolicy {
-		for _, namespace := range c.old.ClosedNamespaces() {
+		for _, namespace := range topology.ClosedNamespaces(c.old) {
 			addIfSelected(namespace, nil, reach.meshWide)
 		}
 	}
@@ -290,11 +291,11 @@ func (c *policyDiff) addPodsOfServices(policy rawPolicy, reach policyReach, add 
 	addServices := func(services iter.Seq[*intent.Object], clusters []intent.Path) {
 		for service := range services {
 			labels := intent.LabelPairs(c.old.PodLabels(service))
-			add(c.old.Namespace(service.Path), labels, state.CommonClusters(c.old.ServerClusters(service), clusters))
+			add(c.old.Namespace(service.Path), labels, state.CommonClusters(topology.ServerClusters(c.old, service), clusters))
 		}
 	}
 	if len(reach.meshWide) == 0 && len(policy.labels) > 0 { // an index has the candidates
-		addServices(c.old.ServicesWithLabel(policy.Namespace, policy.labels[0]), reach.local)
+		addServices(topology.ServicesWithLabel(c.old, policy.Namespace, policy.labels[0]), reach.local)
 		return
 	}
 
@@ -332,7 +333,7 @@ func (c *policyDiff) recordsOf(clusters []intent.Path) []recordPair {
 
 // selectingServices returns the services that select the pods of a target, on any cluster.
 func selectingServices(st *state.State, t *target) []*intent.Object {
-	return slices.Collect(st.ServicesSelecting(t.namespace, strings.Join(t.labels, ",")))
+	return slices.Collect(topology.ServicesSelecting(st, t.namespace, strings.Join(t.labels, ",")))
 }
 
 // selectingPolicies returns the policies that select t's pods on a cluster whose Istio root namespace is root.
@@ -367,9 +368,9 @@ func (c *policyDiff) contributorsOf(st *state.State, t *target, root string) []c
 		out = append(out, c.diff.Classifier(st, unit, parts).InOrder(state.CommonClusters(clusters, t.clusters)))
 	}
 	for _, service := range selectingServices(st, t) {
-		add(service, plan.AccessPart, st.ServerClusters(service))
+		add(service, plan.AccessPart, topology.ServerClusters(st, service))
 	}
-	for group := range st.GroupsClosing(t.namespace) {
+	for group := range topology.GroupsClosing(st, t.namespace) {
 		add(group, plan.AllParts, plan.GroupClusters(st, group))
 	}
 	for _, policy := range c.resourcesOf(st, t, root) {
@@ -430,7 +431,7 @@ func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 
 // generatedPolicies returns the policies of external generators that select the pods of a target on a cluster.
 func (c *policyDiff) generatedPolicies(st *state.State, t *target, cluster *intent.Object) (out []rawPolicy) {
-	for result := range st.GeneratorResults(cluster.Path) {
+	for result := range topology.GeneratorResults(st, cluster.Path) {
 		out = append(out, selectingPolicies(c.policiesOf(st, result), t, rootOf(cluster))...)
 	}
 	return out
@@ -446,7 +447,7 @@ func (c *policyDiff) protectionOf(st *state.State, t *target, cluster intent.Pat
 	p.record = record
 	p.cluster = record.ClusterSpec()
 	for _, service := range selectingServices(st, t) {
-		if st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
+		if topology.IsAppOnCluster(st, service.Path.Group(), service.ServiceSpec().App, record) {
 			p.addService(c.diff, service, record)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 func TestPolicyIndexChangesNoAnswer(t *testing.T) {
@@ -33,7 +34,7 @@ func allAnswers(t *testing.T, st *state.State, minIndexed int) (answers []any) {
 	in.graphBuilderOf(st).minIndexedPolicies = minIndexed
 	for o := range st.List(intent.KindService, "") {
 		service := must(in.findService(&Question{Service: o.Path}))
-		for _, c := range in.findCandidates(service, []*state.State{st}, st.ServerClusters(o)) {
+		for _, c := range in.findCandidates(service, []*state.State{st}, topology.ServerClusters(st, o)) {
 			for _, cluster := range c.clusters {
 				s := *service
 				s.app = c.app

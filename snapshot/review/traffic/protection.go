@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -302,7 +303,7 @@ func (p *protection) lostEffect(o object, next *protection, ports []int) string 
 // freesCallersOf reports whether next, which lacks the client of a DENY policy, admits the denied calls as another client's.
 func (p *protection) freesCallersOf(former object, next *protection, ports []int) bool {
 	client := p.state.Get(clientOf(former))
-	if client == nil || (len(client.ClientSpec().CIDRs) > 0 && len(next.state.SharedCIDRs(client)) == 0) {
+	if client == nil || (len(client.ClientSpec().CIDRs) > 0 && len(topology.SharedCIDRs(next.state, client)) == 0) {
 		return false
 	}
 	return next.mayAllowAnyOf(former, ports)

@@ -9,10 +9,11 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -62,14 +63,14 @@ type rawKey struct {
 
 // isDelivered reports whether a cluster receives the objects of an Istio resource or a generator.
 func isDelivered(st *state.State, unit, cluster *intent.Object) bool {
-	return plan.Concerns(st, unit, cluster) && !st.IsLeftOut(unit, state.WholeIntent, cluster.Path)
+	return plan.Concerns(st, unit, cluster) && !topology.IsLeftOut(st, unit, topology.WholeIntent, cluster.Path)
 }
 
 // rawObjects returns the objects that cluster receives from the IstioResources in resources and from all
 // generators.
 func (s *graphBuilder) rawObjects(cluster intent.Path, resources []*intent.Object) (out []object) {
 	record := s.state.Get(cluster)
-	for _, unit := range slices.AppendSeq(resources, s.state.GeneratorResults(cluster)) {
+	for _, unit := range slices.AppendSeq(resources, topology.GeneratorResults(s.state, cluster)) {
 		if !isDelivered(s.state, unit, record) {
 			continue
 		}
@@ -98,7 +99,8 @@ func (s *graphBuilder) rawObjectsIn(cluster intent.Path, namespaces []string, ty
 	var resources []*intent.Object
 	for _, namespace := range sorted.Unique(namespaces) {
 		for _, id := range types {
-			resources = slices.AppendSeq(resources, s.state.ResourcesIn(resource.Types[id].Group, resource.Types[id].Kind, namespace))
+			t := resource.Types[id]
+			resources = slices.AppendSeq(resources, topology.ResourcesIn(s.state, t.Group, t.Kind, namespace))
 		}
 	}
 	return slices.DeleteFunc(s.rawObjects(cluster, resources), func(o object) bool {

@@ -6,8 +6,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -34,7 +35,7 @@ func relevanceOf(states []*state.State, units []intent.Path) relevance {
 				return everything
 			}
 			for _, other := range related {
-				scope := st.Visibility(other).Scope()
+				scope := topology.VisibilityOf(st, other).Scope()
 				if scope.Label() != "" {
 					labels = append(labels, scope.Label())
 				}
@@ -56,7 +57,7 @@ func servicesOnPodsOf(st *state.State, states []*state.State, units []intent.Pat
 	for _, other := range states {
 		other := other.Untracked()
 		for _, service := range servicesOf(other, units) {
-			for found := range st.ServicesSelecting(other.Namespace(service.Path), other.PodLabels(service)) {
+			for found := range topology.ServicesSelecting(st, other.Namespace(service.Path), other.PodLabels(service)) {
 				if !contains(units, found.Path) {
 					services = append(services, found)
 				}
@@ -69,7 +70,7 @@ func servicesOnPodsOf(st *state.State, states []*state.State, units []intent.Pat
 // mayCrossClusters reports whether a client may reach service on another cluster. Only such calls depend on locality.
 func mayCrossClusters(st *state.State, service *intent.Object, scope v1.Scope) bool {
 	if scope == v1.ScopeDefault { // a cluster that runs the service calls its own instance
-		return len(st.ServiceClusters(service)) > len(st.ServerClusters(service))
+		return len(topology.ServiceClusters(st, service)) > len(topology.ServerClusters(st, service))
 	}
 	return scope != v1.ScopeCluster
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 

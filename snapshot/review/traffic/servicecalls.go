@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -18,7 +19,7 @@ type serviceCalls struct {
 	*division
 	service    *intent.Object
 	to         string // the node of the serving app
-	visibility state.Visibility
+	visibility topology.Visibility
 	servers    []intent.Path
 	routes     map[intent.Path]*plan.CallerRoutes // by the caller's cluster
 
@@ -30,8 +31,8 @@ func (s *graphBuilder) newServiceCalls(service *intent.Object) *serviceCalls {
 		graphBuilder:  s,
 		division:      s.divisionOf(service),
 		service:       service,
-		visibility:    s.state.Visibility(service),
-		servers:       s.state.ServerClusters(service),
+		visibility:    topology.VisibilityOf(s.state, service),
+		servers:       topology.ServerClusters(s.state, service),
 		routes:        map[intent.Path]*plan.CallerRoutes{},
 		gatewayRoutes: map[*intent.Object][]string{},
 	}
@@ -73,7 +74,7 @@ func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 	if client.PodLabels != "" {
 		labels = plan.Labels(client.PodLabels)
 	}
-	for _, other := range c.state.ClientsOfApp(c.service.Path, state.ClientApp(o)) {
+	for _, other := range topology.ClientsOfApp(c.state, c.service.Path, topology.ClientApp(o)) {
 		if other.ClientSpec().ServiceAccount == client.Spec.ServiceAccount && c.state.PodLabels(other) != client.PodLabels {
 			labels = nil
 		}
@@ -97,7 +98,7 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []v1.ServicePort) 
 // the calls of an app that runs on no cluster.
 func (c *serviceCalls) addAppClient(client *intent.Object, ports []v1.ServicePort, includes func(cluster intent.Path) bool) {
 	node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
-	clusters := c.state.ClientClusters(client)
+	clusters := topology.ClientClusters(c.state, client)
 	callsFromAddresses := len(clusters) == 0 && !plan.IsIngressClient(c.state, client)
 	if callsFromAddresses && includes("") {
 		for _, port := range ports {
@@ -253,7 +254,7 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 		return from.namespace
 	}
 
-	hasRules := len(plan.RoutingRules(c.state, c.state.IntentsOfService(c.service))) > 0
+	hasRules := len(plan.RoutingRules(c.state, topology.IntentsOfService(c.state, c.service))) > 0
 	uses := []hostUse{{host: host, ruleNamespace: ruleNamespace(host), hasOwnRoutes: hasRules && host != r.OwnHost && !from.isGateway}}
 	addDestination := func(host string) {
 		if !slices.ContainsFunc(uses, func(u hostUse) bool { return u.host == host }) {

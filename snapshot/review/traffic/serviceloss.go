@@ -3,6 +3,7 @@ package traffic
 import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // serviceLosses returns the access that services begin to grant implicitly: to their pods' unlisted ports, and to their peers.
@@ -22,12 +23,12 @@ func (p *protection) serviceLosses(next *protection) (out []loss) {
 		}
 
 		spec := after.ServiceSpec()
-		if spec.CallsBetweenReplicas == v1.ReplicasAllow || !next.state.PeerAccessOf(after).IsAllowed {
+		if spec.CallsBetweenReplicas == v1.ReplicasAllow || !topology.PeerAccessOf(next.state, after).IsAllowed {
 			continue
 		}
-		account := next.state.ServerAccount(after).Name
-		previous := p.state.ServerAccount(before).Name
-		wasRefused := previous == account && !p.state.PeerAccessOf(before).IsAllowed
+		account := topology.ServerAccount(next.state, after).Name
+		previous := topology.ServerAccount(p.state, before).Name
+		wasRefused := previous == account && !topology.PeerAccessOf(p.state, before).IsAllowed
 		if wasRefused || fallsBack(previous, account, spec.App) {
 			opening := "workloads with service account " + account + " could call every port of"
 			out = append(out, loss{opening: opening, closing: ", as their peers"})

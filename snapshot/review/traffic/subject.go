@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -75,10 +76,10 @@ func workloadOf(client *intent.Object) workload {
 // clustersOf returns the clusters from which w calls the subject's service, according to st.
 func (s *subject) clustersOf(st *state.State, w *workload) []intent.Path {
 	if !w.isGateway {
-		return st.ClustersOfApp(w.group, w.name)
+		return topology.ClustersOfApp(st, w.group, w.name)
 	}
 	if service := s.serviceIn(st); service != nil {
-		return st.ServerClusters(service)
+		return topology.ServerClusters(st, service)
 	}
 	return nil
 }
@@ -108,7 +109,7 @@ func (w *workload) isAppOf(client *intent.Object) bool {
 // clientsOfService returns the clients of service, and of any other intents that describe the same Kubernetes
 // Service.
 func clientsOfService(st *state.State, service *intent.Object) (out []*intent.Object) {
-	for _, part := range st.IntentsOfService(service) {
+	for _, part := range topology.IntentsOfService(st, service) {
 		out = slices.AppendSeq(out, st.List(intent.KindClient, part.Path))
 	}
 	return out
@@ -116,7 +117,7 @@ func clientsOfService(st *state.State, service *intent.Object) (out []*intent.Ob
 
 // clientIn returns the client that declares the app as a caller of a service, or nil.
 func (w *workload) clientIn(st *state.State, service *intent.Object) (found *intent.Object) {
-	clients := st.ClientsOfApp(service.Path, state.App{Group: w.group, Name: w.name})
+	clients := topology.ClientsOfApp(st, service.Path, state.App{Group: w.group, Name: w.name})
 	if w.isGateway {
 		clients = slices.Collect(st.List(intent.KindClient, service.Path))
 	}
@@ -155,7 +156,7 @@ func (w *workload) clientElsewhere(st *state.State) (found *intent.Object) {
 func (in *callQuery) findService(q *Question) (*subject, error) {
 	s := &subject{known: in.graphBuilderOf(in.latest).state, host: q.Host, request: newRequest(q.Method, q.Path)}
 	if q.Service == "" {
-		for p := range s.known.ServicesOwningHost(q.Host) {
+		for p := range topology.ServicesOwningHost(s.known, q.Host) {
 			if !in.canAskAbout(s.known, p, q) {
 				continue
 			}
@@ -188,7 +189,7 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 	s.host = cmp.Or(q.Host, s.known.Host(s.service))
 	number := cmp.Or(q.Port, s.service.ServiceSpec().Ports[0].Port)
 	var others []string
-	for _, part := range append([]*intent.Object{s.service}, s.known.IntentsOfService(s.service)...) {
+	for _, part := range append([]*intent.Object{s.service}, topology.IntentsOfService(s.known, s.service)...) {
 		if !in.canAskAbout(s.known, part.Path, q) {
 			continue
 		}
@@ -313,7 +314,7 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	}
 
 	for g := range s.known.List(intent.KindGroup, "") {
-		isPlaced := s.known.HasPlacement(g.Path, name)
+		isPlaced := topology.HasPlacement(s.known, g.Path, name)
 		w := workload{group: g.Path, name: name}
 		isOfService := g.Path == s.servicePath().Group()
 		isCandidate := isPlaced || isOfService || spelling != ""
@@ -356,8 +357,8 @@ func listSome(names []string) string {
 
 // isAppPlaced reports whether the app's group places it on the cluster, even if the cluster is quarantined.
 func (s *subject) isAppPlaced() bool {
-	return contains(s.known.ClustersOfApp(s.app.group, s.app.name), s.cluster) ||
-		contains(shutOutClusters(s.known, s.known.Placement(s.app.group, s.app.name)), s.cluster)
+	return contains(topology.ClustersOfApp(s.known, s.app.group, s.app.name), s.cluster) ||
+		contains(shutOutClusters(s.known, topology.Placement(s.known, s.app.group, s.app.name)), s.cluster)
 }
 
 // onlyCluster returns the cluster that the app is placed on. It returns an error unless there is exactly one.
@@ -381,7 +382,7 @@ func (s *subject) placedClusters() ([]intent.Path, error) {
 	}
 	clusters := s.clustersOf(s.known, &s.app)
 	if len(clusters) == 0 {
-		clusters = shutOutClusters(s.known, s.known.Placement(s.app.group, s.app.name))
+		clusters = shutOutClusters(s.known, topology.Placement(s.known, s.app.group, s.app.name))
 	}
 	if len(clusters) == 0 {
 		return nil, intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster",

@@ -14,6 +14,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/review/grant"
 )
 
@@ -184,7 +185,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		return nil
 	case encodedSlash.MatchString(q.path): // adding the client rule would make the service refuse the path
 		return nil
-	case client != nil && cause == response.CauseNoMatchingRule && st.RestrictsClient(client):
+	case client != nil && cause == response.CauseNoMatchingRule && topology.RestrictsClient(st, client):
 		return []*intent.Object{newObject(st, client.Path, intent.KindClientRule, pointName, rule)}
 	case client != nil || t.app.isGateway || !mayNeedClient:
 		return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // maxDestinations limits the number of destinations that one trace evaluates. Once it has maxShown
@@ -70,7 +71,7 @@ func (t *trace) noteConflicts() {
 	for _, cluster := range t.judged {
 		for _, c := range t.graphBuilderOn(cluster).conflictsOf(t.servicePath()) {
 			isLostHere := c.IsLost && contains(c.Clusters, cluster)
-			if !isLostHere || c.Part == state.ExposurePart { // calls inside the mesh don't use the exposure
+			if !isLostHere || c.Part == topology.ExposurePart { // calls inside the mesh don't use the exposure
 				continue
 			}
 			t.result = t.newHop(response.HopName, cluster, response.Outcome{

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -74,7 +75,7 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort, mayAdmi
 
 	gatewayNamespaces := c.gatewayNamespaces()
 	for _, client := range clients {
-		for _, cluster := range c.amongCallers(c.service, c.state.ClientClusters(c.state.Get(client.Path))) {
+		for _, cluster := range c.amongCallers(c.service, topology.ClientClusters(c.state, c.state.Get(client.Path))) {
 			if c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
 				continue
 			}
@@ -93,13 +94,13 @@ func (c *serviceCalls) addNeighbors(node string, ports []v1.ServicePort, mayAdmi
 // gatewayNamespaces returns the namespaces that the service's policies may admit as a whole on any of its clusters,
 // because they contain an ingress gateway. The result must not be modified.
 func (c *serviceCalls) gatewayNamespaces() sets.Set[string] {
-	admitsGateways := c.service.ServiceSpec().IsExposed() || c.state.GatewayClient(c.service.Path) != nil
+	admitsGateways := c.service.ServiceSpec().IsExposed() || topology.GatewayClient(c.state, c.service.Path) != nil
 	if !admitsGateways || !intent.RestrictsCallers(c.service) {
 		return nil
 	}
 
 	type key struct{}
-	servers := c.state.Placement(c.service.Path.Group(), c.service.ServiceSpec().App)
+	servers := topology.Placement(c.state, c.service.Path.Group(), c.service.ServiceSpec().App)
 	return state.SummarizeClusters(c.state.Untracked(), servers, key{}, func(clusters []*intent.Object) sets.Set[string] {
 		namespaces := sets.New[string]()
 		for _, o := range clusters {
@@ -124,7 +125,7 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 	}
 	var reached clusterLists
 	for client := range c.state.List(intent.KindClient, c.service.Path) {
-		for _, cluster := range c.amongCallers(c.service, c.state.ClientClusters(client)) {
+		for _, cluster := range c.amongCallers(c.service, topology.ClientClusters(c.state, client)) {
 			reached.Add(c.visibility.ServersFor(cluster))
 		}
 	}
@@ -134,7 +135,7 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 // isInAnyRootNamespace reports whether the service's namespace is Istio's root namespace on any of its clusters.
 func (c *serviceCalls) isInAnyRootNamespace() bool {
 	type key struct{}
-	servers := c.state.Placement(c.service.Path.Group(), c.service.ServiceSpec().App)
+	servers := topology.Placement(c.state, c.service.Path.Group(), c.service.ServiceSpec().App)
 	isRoot := state.SummarizeClusters(c.state.Untracked(), servers, key{}, func(clusters []*intent.Object) map[string]bool {
 		isRoot := map[string]bool{}
 		for _, o := range clusters {

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -82,7 +83,7 @@ func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []respons
 	if !s.hasRawObjects() {
 		return nil
 	}
-	for _, o := range s.rawObjects(from.cluster, s.state.ResourcesNaming(use.host)) {
+	for _, o := range s.rawObjects(from.cluster, topology.ResourcesNaming(s.state, use.host)) {
 		isOwn := from.namespace == "" || o.Namespace == from.namespace
 		isVisible := func(exportTo []string) bool {
 			if from.namespace == "" {

@@ -1,4 +1,4 @@
-package state
+package topology
 
 import (
 	"cmp"
@@ -7,11 +7,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/state"
 )
-
-// Some intents conflict only on a cluster that receives both, such as two services with the same external name.
-// Writing an intent is rejected if it creates such a conflict. Writing a cluster is accepted, and the newer
-// intent is then omitted on that cluster. See docs/design/conflicts.md.
 
 // A Part is the part of an intent that can be omitted because of a conflict. Its value is used in messages.
 type Part string
@@ -34,7 +32,7 @@ type Conflict struct {
 	Clusters []intent.Path // in path order
 	IsLost   bool          // the part is omitted on these clusters
 
-	IsMigration bool // see [State.canMigrate]
+	IsMigration bool // see [canMigrate]
 
 	Violations []field.Violation
 }
@@ -50,9 +48,9 @@ func (c *Conflict) Field() string {
 
 // Conflicts returns the conflicts of o, which must be an object in s or nil. Callers must not modify the
 // result.
-func (s *State) Conflicts(o *intent.Object) []Conflict {
-	return Cached(s, conflictsKey{o}, func() ([]Conflict, bool) {
-		f := s.findConflicts(o)
+func Conflicts(s *state.State, o *intent.Object) []Conflict {
+	return state.Cached(s, conflictsKey{o}, func() ([]Conflict, bool) {
+		f := findConflicts(s, o)
 		return f.found, f.isCostly
 	})
 }
@@ -60,9 +58,9 @@ func (s *State) Conflicts(o *intent.Object) []Conflict {
 type conflictsKey struct{ intent *intent.Object }
 
 // LostConflicts returns the conflicts that cause parts of the intent o to be omitted on cluster.
-func (s *State) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Conflict) {
-	for _, c := range s.Conflicts(o) {
-		if c.IsLost && contains(c.Clusters, cluster) {
+func LostConflicts(s *state.State, o *intent.Object, cluster intent.Path) (lost []Conflict) {
+	for _, c := range Conflicts(s, o) {
+		if c.IsLost && sorted.Contains(c.Clusters, cluster) {
 			lost = append(lost, c)
 		}
 	}
@@ -70,17 +68,17 @@ func (s *State) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Con
 }
 
 // IsLeftOut reports whether part of the intent o is omitted on cluster.
-func (s *State) IsLeftOut(o *intent.Object, part Part, cluster intent.Path) bool {
-	return slices.ContainsFunc(s.LostConflicts(o, cluster), func(c Conflict) bool {
+func IsLeftOut(s *state.State, o *intent.Object, part Part, cluster intent.Path) bool {
+	return slices.ContainsFunc(LostConflicts(s, o, cluster), func(c Conflict) bool {
 		return c.Part == part || (c.Part == ServicePart && part == ExposurePart)
 	})
 }
 
 // ClustersWithoutService returns the clusters on which a service's [ServicePart] is omitted, in path order.
-func (s *State) ClustersWithoutService(service *intent.Object) (clusters []intent.Path) {
-	for _, c := range s.Conflicts(service) {
+func ClustersWithoutService(s *state.State, service *intent.Object) (clusters []intent.Path) {
+	for _, c := range Conflicts(s, service) {
 		if c.IsLost && c.Part == ServicePart {
-			clusters = UniteClusters(clusters, c.Clusters)
+			clusters = state.UniteClusters(clusters, c.Clusters)
 		}
 	}
 	return clusters
@@ -89,19 +87,19 @@ func (s *State) ClustersWithoutService(service *intent.Object) (clusters []inten
 // A conflictFinder collects the conflicts of one intent. Each kind of conflict must be detected from both
 // sides.
 type conflictFinder struct {
-	state    *State
+	state    *state.State
 	own      *intent.Object
 	clusters []intent.Path // the intent's clusters
 	found    []Conflict
 	isCostly bool // false for most intents, which have no external hosts and no candidates for a conflict
 }
 
-// FindConflicts is [State.Conflicts] without the cache, for a State that may still change.
-func (s *State) FindConflicts(o *intent.Object) []Conflict {
-	return s.withoutCaches().findConflicts(o).found
+// FindConflicts is [Conflicts] without the cache, for a State that may still change.
+func FindConflicts(s *state.State, o *intent.Object) []Conflict {
+	return findConflicts(s.WithoutCaches(), o).found
 }
 
-func (s *State) findConflicts(o *intent.Object) *conflictFinder {
+func findConflicts(s *state.State, o *intent.Object) *conflictFinder {
 	f := &conflictFinder{state: s, own: o}
 	if o == nil {
 		return f
@@ -134,16 +132,16 @@ func (f *conflictFinder) compare(part Part, other *intent.Object, check conflict
 		return
 	}
 	if f.clusters == nil {
-		f.clusters = f.state.placedClusters(f.own)
+		f.clusters = placedClusters(f.state, f.own)
 	}
-	f.compareOn(f.clusters, f.state.placedClusters(other), part, other, check)
+	f.compareOn(f.clusters, placedClusters(f.state, other), part, other, check)
 }
 
 // compareOn is like compare, but takes the two intents' clusters as arguments. other is nil for a conflict with
 // the cluster records.
 func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other *intent.Object, check conflictCheck) {
 	f.isCostly = true
-	first := firstCommon(ours, theirs)
+	first := state.FirstCommon(ours, theirs)
 	if first == "" {
 		return
 	}
@@ -153,11 +151,11 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 		return
 	}
 
-	c := Conflict{Part: part, Clusters: CommonClusters(ours, theirs), IsLost: true, Violations: v.All()}
+	c := Conflict{Part: part, Clusters: state.CommonClusters(ours, theirs), IsLost: true, Violations: v.All()}
 	if other != nil {
 		c.Other = other.Path
-		c.IsMigration = f.state.canMigrate(f.own, other)
-		order := compareAge(f.state.oldestOwner(f.own, other, part), f.state.oldestOwner(other, f.own, part))
+		c.IsMigration = canMigrate(f.state, f.own, other)
+		order := compareAge(oldestOwner(f.state, f.own, other, part), oldestOwner(f.state, other, f.own, part))
 		if c.IsMigration { // one group wins all conflicts
 			ourGroup := f.state.Get(f.own.Path.Group())
 			theirGroup := f.state.Get(other.Path.Group())
@@ -170,12 +168,12 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 
 // oldestOwner returns the object whose age determines whether o wins a conflict with other. All intents for one
 // service win or lose its name and its routing together.
-func (s *State) oldestOwner(o, other *intent.Object, part Part) *intent.Object {
+func oldestOwner(s *state.State, o, other *intent.Object, part Part) *intent.Object {
 	switch {
 	case part == ServicePart:
-		return slices.MinFunc(s.IntentsOfService(o), compareAge)
+		return slices.MinFunc(IntentsOfService(s, o), compareAge)
 	case o.Kind() == intent.KindService && other.Kind() == intent.KindIstioResource:
-		return slices.MinFunc(slices.Collect(s.RulesOfService(o)), compareAge)
+		return slices.MinFunc(slices.Collect(RulesOfService(s, o)), compareAge)
 	}
 	return o
 }
@@ -186,16 +184,16 @@ func compareAge(a, b *intent.Object) int {
 }
 
 // placedClusters returns the clusters that run the app of an intent, or that the intent selects.
-func (s *State) placedClusters(o *intent.Object) []intent.Path {
+func placedClusters(s *state.State, o *intent.Object) []intent.Path {
 	switch o.Kind() {
 	case intent.KindService:
-		return s.ServerClusters(o)
+		return ServerClusters(s, o)
 	case intent.KindExternalService:
-		return s.ExternalServiceClusters(o)
+		return ExternalServiceClusters(s, o)
 	}
 	var lists [][]intent.Path
-	for _, selector := range clusterSelectors(o) {
+	for _, selector := range state.ClusterSelectors(o) {
 		lists = append(lists, s.SelectClusters(selector))
 	}
-	return UniteClusters(lists...)
+	return state.UniteClusters(lists...)
 }

@@ -1,4 +1,4 @@
-package state
+package topology
 
 import (
 	"slices"
@@ -6,12 +6,13 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // canMigrate reports whether two objects are services in groups between which EMCO can migrate: the groups
 // belong to the same composite app, and only EMCO places their apps. Both groups are placed during a migration,
 // so their services are allowed to conflict.
-func (s *State) canMigrate(a, b *intent.Object) bool {
+func canMigrate(s *state.State, a, b *intent.Object) bool {
 	if a.Kind() != intent.KindService || b.Kind() != intent.KindService {
 		return false
 	}
@@ -26,9 +27,9 @@ func (s *State) canMigrate(a, b *intent.Object) bool {
 }
 
 // AreVersions reports whether two services are the same Kubernetes Service before and after a migration.
-func (s *State) AreVersions(a, b *intent.Object) bool {
+func AreVersions(s *state.State, a, b *intent.Object) bool {
 	hasSameName := a.ServiceSpec().ServiceName == b.ServiceSpec().ServiceName && s.Namespace(a.Path) == s.Namespace(b.Path)
-	return hasSameName && s.canMigrate(a, b)
+	return hasSameName && canMigrate(s, a, b)
 }
 
 // migrationRank orders the groups of a migration by how likely their pods are to be running. The lowest rank wins a conflict.

@@ -1,4 +1,4 @@
-package state_test
+package topology_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // TestCallerDomains uses a service on one cluster, and a client on the clusters with the label tier=shop.
@@ -64,7 +65,7 @@ func TestCallerDomains(t *testing.T) {
 			m.MustApply(t, fleettest.GroupOps(t, 0, &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{{App: "server", Clusters: fleettest.ClusterRefs(0)}, callers}})...)
 			m.MustApply(t, fleettest.PutOp(t, in, spec), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
 
-			visibility, client := m.State().Visibility(m.State().Get(in)), m.State().Get(in+"/clients/c")
+			visibility, client := topology.VisibilityOf(m.State(), m.State().Get(in)), m.State().Get(in+"/clients/c")
 			got := visibility.CallerDomains(client, server, true)
 			if text := fmt.Sprint(got.Listed, got.Patterns); text != c.want || got.HasOwn {
 				t.Errorf("got %+v, want %s", got, c.want)
@@ -75,7 +76,7 @@ func TestCallerDomains(t *testing.T) {
 			for i := len(numbers); i < len(strings.Fields(c.callers+" "+c.others)); i++ {
 				m.MustApply(t, fleettest.RemoveOp(fleettest.ClusterPath(i+1)))
 			}
-			if after := m.State().Visibility(m.State().Get(in)).CallerDomains(client, server, true); fmt.Sprint(after) != fmt.Sprint(got) {
+			if after := topology.VisibilityOf(m.State(), m.State().Get(in)).CallerDomains(client, server, true); fmt.Sprint(after) != fmt.Sprint(got) {
 				t.Errorf("after the other clusters were deleted got %+v, want %+v", after, got)
 			}
 			if exact := visibility.CallerDomains(client, server, false); len(exact.Patterns) > 0 || len(exact.Listed) == 0 {

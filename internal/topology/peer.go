@@ -1,10 +1,11 @@
-package state
+package topology
 
 import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // PeerAccess describes whether the pods of a service that restricts its callers may call each other.
@@ -15,18 +16,18 @@ type PeerAccess struct {
 
 // PeerAccessOf evaluates a service's callsBetweenReplicas. Sidecars identify peers by their service account, so by
 // default peers are allowed only if that would not also allow another app.
-func (s *State) PeerAccessOf(svc *intent.Object) PeerAccess {
+func PeerAccessOf(s *state.State, svc *intent.Object) PeerAccess {
 	spec := svc.ServiceSpec()
-	account := s.ServerAccount(svc)
+	account := ServerAccount(s, svc)
 	isRecognizable := account.Name != "" || !spec.HasSidecar() // a NetworkPolicy selects pods by label
 	switch {
 	case spec.CallsBetweenReplicas == v1.ReplicasAllow && isRecognizable:
 		return PeerAccess{IsAllowed: true}
-	case spec.CallsBetweenReplicas != v1.ReplicasAllow && s.limitsPeers(svc):
+	case spec.CallsBetweenReplicas != v1.ReplicasAllow && limitsPeers(s, svc):
 		return PeerAccess{}
 	case account.Name == "":
 		return PeerAccess{Obstacle: "the service account of app " + spec.App + " is unknown"}
-	case account.Name == "default" || s.isAccountShared(svc, account):
+	case account.Name == "default" || isAccountShared(s, svc, account):
 		return PeerAccess{Obstacle: "other apps may also use the service account " + account.Name}
 	}
 	return PeerAccess{IsAllowed: true}
@@ -34,8 +35,8 @@ func (s *State) PeerAccessOf(svc *intent.Object) PeerAccess {
 
 // limitsPeers reports whether any service in the group that shares pods with svc denies peers or declares its
 // own app as a client. Default peer access covers all of the pods' ports, so it would bypass that restriction.
-func (s *State) limitsPeers(svc *intent.Object) bool {
-	for _, other := range append(slices.Collect(s.ServicesWithCommonPods(svc)), svc) {
+func limitsPeers(s *state.State, svc *intent.Object) bool {
+	for _, other := range append(slices.Collect(ServicesWithCommonPods(s, svc)), svc) {
 		if other.Path.Group() != svc.Path.Group() {
 			continue
 		}
@@ -57,7 +58,7 @@ func IsOwnApp(svc, client *intent.Object) bool {
 }
 
 // isAccountShared reports whether another app of the project, or a client from any project, uses a service's account.
-func (s *State) isAccountShared(svc *intent.Object, account AppAccount) bool {
+func isAccountShared(s *state.State, svc *intent.Object, account state.AppAccount) bool {
 	for client := range s.List(intent.KindClient, svc.Path) {
 		for _, theirs := range s.ClientAccounts(client) {
 			if theirs.Namespace == account.Namespace && theirs.Name == account.Name {

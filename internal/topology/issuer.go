@@ -1,4 +1,4 @@
-package state
+package topology
 
 import (
 	"slices"
@@ -16,7 +16,7 @@ func (f *conflictFinder) findOtherIssuerKeys() {
 	if len(spec.JWT) == 0 {
 		return
 	}
-	for other := range f.state.ServicesWithCommonPods(f.own) {
+	for other := range ServicesWithCommonPods(f.state, f.own) {
 		f.compare(JWTPart, other, func(v *field.Violations, cluster string) {
 			for i, j := range spec.JWT {
 				differs := func(t v1.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }

@@ -1,4 +1,4 @@
-package state_test
+package topology_test
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // nineShops returns a fleet of nine shops and one data center, which are all in one apply set, and a function that
@@ -48,7 +49,7 @@ func TestDescribeClusters(t *testing.T) {
 		"56789":      "c9 and 4 clusters with area=south",
 		"01569":      "c9 and 4 of the 9 clusters with tier=shop (c0 and others)",
 	} {
-		if got := st.DescribeClusters(clusters(digits)); got != want {
+		if got := topology.DescribeClusters(st, clusters(digits)); got != want {
 			t.Errorf("%s: got %q, want %q", digits, got, want)
 		}
 	}
@@ -64,7 +65,7 @@ func TestDescribeShutOutClusters(t *testing.T) {
 		tx.Put(&o)
 	}
 	for digits, want := range map[string]string{"5678": "4 clusters (c5 and others)", "56789": "c9 and 4 clusters (c5 and others)"} {
-		if got := tx.Snapshot().DescribeClusters(clusters(digits)); got != want {
+		if got := topology.DescribeClusters(tx.Snapshot(), clusters(digits)); got != want {
 			t.Errorf("%s: got %q, want %q", digits, got, want)
 		}
 	}
@@ -76,7 +77,7 @@ func TestNameClusters(t *testing.T) {
 	var groups []response.ClusterGroup
 	var got []string
 	for _, digits := range []string{"019", "0156", "012345678", "0157", "0156", "01234", "0159"} {
-		names := st.NameClusters(&groups, clusters(digits))
+		names := topology.NameClusters(st, &groups, clusters(digits))
 		got = append(got, fmt.Sprint(names, " ", response.DescribeClusters(groups, names...)))
 	}
 	want := []string{

@@ -1,4 +1,4 @@
-package state
+package topology
 
 import (
 	"cmp"
@@ -10,6 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // DescribeClusters returns a short description of clusters, which must be distinct and in path order. It names
@@ -23,41 +25,41 @@ import (
 //	center and 300 clusters with tier=shop
 //
 // Disjoint lists always have different descriptions.
-func (s *State) DescribeClusters(clusters []intent.Path) string {
+func DescribeClusters(s *state.State, clusters []intent.Path) string {
 	if len(clusters) <= response.MaxNamedClusters {
 		return intent.FormatClusters(sortedNames(clusters)...)
 	}
-	selector, matching := s.narrowestSelector(s.commonLabels(clusters))
-	return s.describeSelection(clusters, selector, matching)
+	selector, matching := narrowestSelector(s, commonLabels(s, clusters))
+	return describeSelection(s, clusters, selector, matching)
 }
 
-// DescribeClusterNames is like [State.DescribeClusters] for names of the form provider/cluster, in any order. If it
+// DescribeClusterNames is like [DescribeClusters] for names of the form provider/cluster, in any order. If it
 // lists the names, it keeps their order.
-func (s *State) DescribeClusterNames(names []string) string {
+func DescribeClusterNames(s *state.State, names []string) string {
 	if len(names) <= response.MaxNamedClusters {
 		return intent.FormatClusters(names...)
 	}
-	return s.DescribeClusters(intent.ClusterPaths(names))
+	return DescribeClusters(s, intent.ClusterPaths(names))
 }
 
-// describeSelection describes many clusters, given the result of [State.narrowestSelector]. It may modify matching.
-func (s *State) describeSelection(clusters []intent.Path, selector string, matching []intent.Path) string {
+// describeSelection describes many clusters, given the result of [narrowestSelector]. It may modify matching.
+func describeSelection(s *state.State, clusters []intent.Path, selector string, matching []intent.Path) string {
 	switch others := len(matching) - len(clusters); {
 	case selector == "":
-		most, rest := s.splitByLabel(clusters)
-		isRestDescribable := len(rest) <= response.MaxNamedClusters || len(s.commonLabels(rest)) > 0
+		most, rest := splitByLabel(s, clusters)
+		isRestDescribable := len(rest) <= response.MaxNamedClusters || len(commonLabels(s, rest)) > 0
 		// No selector matches quarantined or retired clusters, even if all of them have the same label.
 		if len(most) > response.MaxNamedClusters && len(rest) > 0 && isRestDescribable {
-			return s.DescribeClusters(rest) + " and " + s.DescribeClusters(most)
+			return DescribeClusters(s, rest) + " and " + DescribeClusters(s, most)
 		}
 		return fmt.Sprintf("%d clusters (%s and others)", len(clusters), slices.MinFunc(clusters, natural.Compare).ShortClusterName())
 	case others == 0:
 		return fmt.Sprintf("%d clusters with %s", len(clusters), selector)
 	case others <= response.MaxNamedClusters:
-		missing := slices.DeleteFunc(matching, func(p intent.Path) bool { return contains(clusters, p) })
+		missing := slices.DeleteFunc(matching, func(p intent.Path) bool { return sorted.Contains(clusters, p) })
 		return fmt.Sprintf("%d clusters with %s (not %s)", len(clusters), selector, intent.FormatClusters(sortedNames(missing)...))
 	}
-	if regions := s.regionsOf(clusters, matching); regions != "" {
+	if regions := regionsOf(s, clusters, matching); regions != "" {
 		return fmt.Sprintf("%d clusters with %s in %s", len(clusters), selector, regions)
 	}
 	return fmt.Sprintf("%d of the %d clusters with %s (%s and others)",
@@ -67,7 +69,7 @@ func (s *State) describeSelection(clusters []intent.Path, selector string, match
 // NameClusters returns the names under which a response lists clusters that have identical results. clusters
 // must be in path order. Up to [response.MaxNamedClusters] clusters are listed by name. More are replaced by
 // the name of a cluster group, which is added to groups if it is not already there.
-func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.Path) []string {
+func NameClusters(s *state.State, groups *[]response.ClusterGroup, clusters []intent.Path) []string {
 	names := sortedNames(clusters)
 	if len(clusters) <= response.MaxNamedClusters {
 		return names
@@ -78,9 +80,9 @@ func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.
 	isTaken := func(text string) bool {
 		return slices.ContainsFunc(*groups, func(g response.ClusterGroup) bool { return g.Name == text || g.Description == text })
 	}
-	selector, matching := s.narrowestSelector(s.commonLabels(clusters))
+	selector, matching := narrowestSelector(s, commonLabels(s, clusters))
 	isExact := len(matching) == len(clusters) && strings.Contains(selector, "=") // a key alone could be a cluster's name
-	description := s.describeSelection(clusters, selector, matching)
+	description := describeSelection(s, clusters, selector, matching)
 	group := response.ClusterGroup{Name: selector, Description: description, Clusters: names}
 	for n := 1; (n == 1 && !isExact) || isTaken(group.Name); n++ {
 		group.Name = fmt.Sprintf("%s#%d", cmp.Or(selector, "group"), n)
@@ -93,7 +95,7 @@ func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.
 }
 
 // splitByLabel returns the clusters that have the most frequent of their [ownLabels], and the other clusters.
-func (s *State) splitByLabel(clusters []intent.Path) (most, rest []intent.Path) {
+func splitByLabel(s *state.State, clusters []intent.Path) (most, rest []intent.Path) {
 	having := map[[2]string][]intent.Path{}
 	for _, o := range s.RecordsOf(clusters) {
 		if o == nil {
@@ -108,7 +110,7 @@ func (s *State) splitByLabel(clusters []intent.Path) (most, rest []intent.Path) 
 			most = members
 		}
 	}
-	return most, slices.DeleteFunc(slices.Clone(clusters), func(p intent.Path) bool { return contains(most, p) })
+	return most, slices.DeleteFunc(slices.Clone(clusters), func(p intent.Path) bool { return sorted.Contains(most, p) })
 }
 
 // ownLabels returns a copy of the labels that the user chose for a cluster. The label of its apply set only says how
@@ -121,7 +123,7 @@ func ownLabels(cluster *intent.Object) map[string]string {
 
 // regionsOf describes clusters by region, if they are exactly the clusters from among that are in a few
 // regions. Otherwise it returns "".
-func (s *State) regionsOf(clusters, among []intent.Path) string {
+func regionsOf(s *state.State, clusters, among []intent.Path) string {
 	var regions []string
 	for _, o := range s.RecordsOf(clusters) {
 		if region := o.ClusterSpec().Region; !slices.Contains(regions, region) {
@@ -145,7 +147,7 @@ func (s *State) regionsOf(clusters, among []intent.Path) string {
 }
 
 // commonLabels returns the [ownLabels] that all the clusters have. A cluster that is not in s has no labels.
-func (s *State) commonLabels(clusters []intent.Path) map[string]string {
+func commonLabels(s *state.State, clusters []intent.Path) map[string]string {
 	var common map[string]string
 	for i, o := range s.RecordsOf(clusters) {
 		if o == nil {
@@ -167,10 +169,10 @@ func (s *State) commonLabels(clusters []intent.Path) map[string]string {
 
 // narrowestSelector returns a label selector for the clusters that have all of labels, and the matching
 // clusters. It omits labels that do not narrow the selection.
-func (s *State) narrowestSelector(labels map[string]string) (selector string, matching []intent.Path) {
+func narrowestSelector(s *state.State, labels map[string]string) (selector string, matching []intent.Path) {
 	having := map[string][]intent.Path{}
 	for key, value := range labels {
-		having[key+"="+value] = slices.Collect(s.Lookup(ByLabel, key+"="+value))
+		having[key+"="+value] = slices.Collect(s.Lookup(state.ByLabel, key+"="+value))
 	}
 	var terms []string
 	for i, label := range slices.SortedFunc(maps.Keys(having), func(a, b string) int {
@@ -180,7 +182,7 @@ func (s *State) narrowestSelector(labels map[string]string) (selector string, ma
 		if i == 0 {
 			matching = having[label]
 		} else {
-			matching = slices.DeleteFunc(matching, func(p intent.Path) bool { return !contains(having[label], p) })
+			matching = slices.DeleteFunc(matching, func(p intent.Path) bool { return !sorted.Contains(having[label], p) })
 		}
 		if len(matching) != before {
 			terms = append(terms, strings.TrimSuffix(label, "="))

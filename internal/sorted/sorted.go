@@ -41,3 +41,9 @@ func (l *Lists[S]) Add(list []S) {
 func (l *Lists[S]) Union() []S {
 	return Unique(slices.Concat(slices.Collect(maps.Values(l.byAddress))...))
 }
+
+// Contains reports whether the sorted list contains element.
+func Contains[S ~string](list []S, element S) bool {
+	_, isFound := slices.BinarySearch(list, element)
+	return isFound
+}

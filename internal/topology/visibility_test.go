@@ -1,4 +1,4 @@
-package state_test
+package topology_test
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // TestReach uses seven clusters. The client runs on all of them, and the service on the first five.
@@ -54,7 +55,7 @@ func TestReach(t *testing.T) {
 			}
 
 			st := store.State()
-			visibility := st.Visibility(st.Get(in))
+			visibility := topology.VisibilityOf(st, st.Get(in))
 			var got []string
 			for i := range clusters {
 				caller, servers := fleettest.ClusterPath(i), "-"

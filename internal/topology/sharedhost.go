@@ -1,14 +1,12 @@
-package state
+package topology
 
 import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
 )
-
-// Hundreds of services can divide the paths of one external host, and each of them needs the list of the others. A State
-// computes each such list once.
 
 // A hostClaim is a service that has an external host, with the fields that determine whether it can share the host.
 type hostClaim struct {
@@ -35,7 +33,7 @@ func siteOf(service *intent.Object) site {
 
 func claimOf(service *intent.Object) hostClaim {
 	spec := service.ServiceSpec()
-	return hostClaim{service, siteOf(service), spec.PathPrefix(), certificateText(spec), spec.RedirectsToHTTPS()}
+	return hostClaim{service, siteOf(service), spec.PathPrefix(), state.CertificateText(spec), spec.RedirectsToHTTPS()}
 }
 
 // canDivide reports whether the two services may split the host's paths between them.
@@ -54,17 +52,17 @@ type hostListKey struct {
 }
 
 // hostList returns the result of compute, which it caches if several services share the host.
-func hostList[T any](s *State, key hostListKey, compute func() []T) []T {
-	return Cached(s, key, func() ([]T, bool) {
+func hostList[T any](s *state.State, key hostListKey, compute func() []T) []T {
+	return state.Cached(s, key, func() ([]T, bool) {
 		list := slices.Clip(compute())
 		return list, len(list) > 1
 	})
 }
 
-// claimsOfHost returns the claims of the [State.ServicesWithExternalHost].
-func (s *State) claimsOfHost(host string) []hostClaim {
+// claimsOfHost returns the claims of the [ServicesWithExternalHost].
+func claimsOfHost(s *state.State, host string) []hostClaim {
 	return hostList(s, hostListKey{host: host}, func() (claims []hostClaim) {
-		for service := range s.ServicesWithExternalHost(host) {
+		for service := range ServicesWithExternalHost(s, host) {
 			claims = append(claims, claimOf(service))
 		}
 		return claims
@@ -74,16 +72,16 @@ func (s *State) claimsOfHost(host string) []hostClaim {
 // ServicesOfHost returns the services in the same project that share one of the service's external hosts by path,
 // including the service itself, in path order. It returns nil if the service exposes no HTTP port. Callers must not modify the
 // result.
-func (s *State) ServicesOfHost(service *intent.Object, host string) []*intent.Object {
-	return s.servicesOfSite(siteOf(service), host)
+func ServicesOfHost(s *state.State, service *intent.Object, host string) []*intent.Object {
+	return servicesOfSite(s, siteOf(service), host)
 }
 
-func (s *State) servicesOfSite(own site, host string) []*intent.Object {
+func servicesOfSite(s *state.State, own site, host string) []*intent.Object {
 	if own == (site{}) {
 		return nil
 	}
 	return hostList(s, hostListKey{host: host, site: own}, func() (services []*intent.Object) {
-		for _, claim := range s.claimsOfHost(host) {
+		for _, claim := range claimsOfHost(s, host) {
 			if claim.site == own {
 				services = append(services, claim.service)
 			}
@@ -92,12 +90,12 @@ func (s *State) servicesOfSite(own site, host string) []*intent.Object {
 	})
 }
 
-// ServicesOfHostOn returns the [State.ServicesOfHost] for which [State.IsExposedOn] is true. Callers must not modify the result.
-func (s *State) ServicesOfHostOn(service *intent.Object, host string, cluster *intent.Object) []*intent.Object {
+// ServicesOfHostOn returns the [ServicesOfHost] for which [IsExposedOn] is true. Callers must not modify the result.
+func ServicesOfHostOn(s *state.State, service *intent.Object, host string, cluster *intent.Object) []*intent.Object {
 	own := siteOf(service)
 	return hostList(s, hostListKey{host: host, site: own, cluster: cluster}, func() (services []*intent.Object) {
-		for _, other := range s.servicesOfSite(own, host) {
-			if s.IsExposedOn(other, cluster) {
+		for _, other := range servicesOfSite(s, own, host) {
+			if IsExposedOn(s, other, cluster) {
 				services = append(services, other)
 			}
 		}
@@ -106,6 +104,6 @@ func (s *State) ServicesOfHostOn(service *intent.Object, host string, cluster *i
 }
 
 // IsExposedOn reports whether an exposed service runs on cluster, and its exposure is not omitted there because of a conflict.
-func (s *State) IsExposedOn(service, cluster *intent.Object) bool {
-	return s.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) && !s.IsLeftOut(service, ExposurePart, cluster.Path)
+func IsExposedOn(s *state.State, service, cluster *intent.Object) bool {
+	return IsAppOnCluster(s, service.Path.Group(), service.ServiceSpec().App, cluster) && !IsLeftOut(s, service, ExposurePart, cluster.Path)
 }

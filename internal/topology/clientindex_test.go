@@ -1,4 +1,4 @@
-package state_test
+package topology_test
 
 import (
 	"fmt"
@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
+	"github.com/meshwright/meshwright/internal/topology"
 )
 
 func TestClientLookupsFindWhatScansFind(t *testing.T) {
@@ -27,12 +27,12 @@ func TestClientLookupsFindWhatScansFind(t *testing.T) {
 				}
 			}
 			for cluster := range st.List(intent.KindCluster, "") {
-				runsThere := func(o *intent.Object) bool { return slices.Contains(st.ClientClusters(o), cluster.Path) }
-				check(cluster.Path, st.ClientsOn(service, cluster), runsThere)
+				runsThere := func(o *intent.Object) bool { return slices.Contains(topology.ClientClusters(st, o), cluster.Path) }
+				check(cluster.Path, topology.ClientsOn(st, service, cluster), runsThere)
 			}
 			for client := range st.List(intent.KindClient, service) {
-				app := state.ClientApp(client)
-				check(app, st.ClientsOfApp(service, app), func(o *intent.Object) bool { return state.ClientApp(o) == app })
+				app := topology.ClientApp(client)
+				check(app, topology.ClientsOfApp(st, service, app), func(o *intent.Object) bool { return topology.ClientApp(o) == app })
 			}
 		}
 	}

@@ -1,27 +1,26 @@
-package state
+package topology
 
 import (
 	"iter"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A client's DENY rules apply to its callers at all ports of the service's pods, whichever rule admits them.
-
 // PodServices returns a service, and the other services that select some of its pods.
-func (s *State) PodServices(service *intent.Object) []*intent.Object {
-	return slices.AppendSeq([]*intent.Object{service}, s.ServicesWithCommonPods(service))
+func PodServices(s *state.State, service *intent.Object) []*intent.Object {
+	return slices.AppendSeq([]*intent.Object{service}, ServicesWithCommonPods(s, service))
 }
 
 // OtherClientsOfPods yields the clients of the pods that the client at p calls, except for that client, which need not exist.
-func (s *State) OtherClientsOfPods(p intent.Path) iter.Seq[*intent.Object] {
+func OtherClientsOfPods(s *state.State, p intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		service := s.Get(p.Service())
 		if service == nil {
 			return
 		}
-		for _, in := range s.PodServices(service) {
+		for _, in := range PodServices(s, service) {
 			for client := range s.List(intent.KindClient, in.Path) {
 				if client.Path != p && !yield(client) {
 					return
@@ -33,9 +32,9 @@ func (s *State) OtherClientsOfPods(p intent.Path) iter.Seq[*intent.Object] {
 
 // SharedCIDRs returns those of a client's addresses that another client of the same pods also lists. The client may be
 // from an earlier State.
-func (s *State) SharedCIDRs(client *intent.Object) []string {
+func SharedCIDRs(s *state.State, client *intent.Object) []string {
 	var others []string
-	for other := range s.OtherClientsOfPods(client.Path) {
+	for other := range OtherClientsOfPods(s, client.Path) {
 		others = append(others, other.ClientSpec().CIDRs...)
 	}
 	return intent.CommonCIDRs(client.ClientSpec().CIDRs, others)
