@@ -28,7 +28,7 @@ func List(items []string, limit int, hint string) []string {
 	if len(items) <= limit {
 		return items
 	}
-	return append(slices.Clip(items[:limit]), fmt.Sprintf("and %d more%s", len(items)-limit, hint))
+	return append(slices.Clip(items[:limit]), More(len(items)-limit)+hint)
 }
 
 // Join names the first limit items and counts the others, as in "a, b and 3 more".
@@ -36,5 +36,16 @@ func Join(items []string, limit int) string {
 	if len(items) <= limit {
 		return strings.Join(items, ", ")
 	}
-	return fmt.Sprintf("%s and %d more", strings.Join(items[:limit], ", "), len(items)-limit)
+	return WithMore(strings.Join(items[:limit], ", "), len(items)-limit)
+}
+
+// More returns "and N more".
+func More(omitted int) string { return fmt.Sprintf("and %d more", omitted) }
+
+// WithMore returns listed, followed by "and N more" if any items were omitted.
+func WithMore(listed string, omitted int) string {
+	if omitted <= 0 {
+		return listed
+	}
+	return listed + " " + More(omitted)
 }

@@ -1,9 +1,9 @@
 package response
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/intent"
 )
 
@@ -48,8 +48,5 @@ func DescribeClusters(groups []ClusterGroup, names ...string) string {
 
 // AbbreviateClusters is like [intent.FormatClusters], but only counts the names after the first [MaxNamedClusters].
 func AbbreviateClusters(names []string) string {
-	if more := len(names) - MaxNamedClusters; more > 0 {
-		return fmt.Sprintf("%s and %d more", intent.FormatClusters(names[:MaxNamedClusters]...), more)
-	}
-	return intent.FormatClusters(names...)
+	return abbrev.WithMore(intent.FormatClusters(names[:min(len(names), MaxNamedClusters)]...), len(names)-MaxNamedClusters)
 }

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -179,11 +179,7 @@ func (w *write) runningRollouts() (names []string) {
 
 // nameObjects returns the name of the first object in paths, followed by the number of remaining objects.
 func nameObjects(paths []intent.Path) string {
-	name := document.Name(paths[0])
-	if len(paths) > 1 {
-		name += fmt.Sprintf(" and %d more", len(paths)-1)
-	}
-	return name
+	return abbrev.WithMore(document.Name(paths[0]), len(paths)-1)
 }
 
 // warnOfRevert returns a warning if the write rolls back a rollout.

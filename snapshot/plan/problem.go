@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
@@ -152,7 +153,7 @@ func (r *report) clusterProblem(name warning.Name, p, cluster intent.Path, forma
 	}
 	s.messages[found.Message] = true
 	if more := len(s.messages) - maxSeries; more > 0 {
-		r.problems[s.last].Message = fmt.Sprintf("%s (and %d more like this)", s.message, more)
+		r.problems[s.last].Message = s.message + " (" + abbrev.More(more) + " like this)"
 		return
 	}
 	s.last = len(r.problems)

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -136,6 +137,13 @@ func printTable(w io.Writer, writeRows func(w io.Writer)) error {
 	table := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
 	writeRows(table)
 	return table.Flush()
+}
+
+// WriteMore ends a table with the number of omitted rows and hint, if any rows were omitted.
+func WriteMore(w io.Writer, omitted int, hint string) {
+	if omitted > 0 {
+		fmt.Fprintln(w, abbrev.More(omitted)+hint)
+	}
 }
 
 // WriteRow writes one table row. An empty cell is printed as "-", and an [intent.Path] as the object's name.

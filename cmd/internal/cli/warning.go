@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/warning"
 )
 
@@ -41,7 +42,7 @@ func printWarnings(stderr io.Writer, warnings []warning.Warning, f Format) {
 		}
 		list := strings.Join(subjects, "; ")
 		if more := len(subjects) - maxListed; f == FormatTable && more > 1 {
-			list = fmt.Sprintf("%s and %d more (see -o wide)", strings.Join(subjects[:maxListed], "; "), more)
+			list = abbrev.WithMore(strings.Join(subjects[:maxListed], "; "), more) + " (see -o wide)"
 		}
 		Warn(stderr, alike[0].WithSubject(list).String())
 	}

@@ -188,7 +188,5 @@ func writeFirstRows[T any](w io.Writer, headings []any, total int, items []T, ce
 	for _, item := range items {
 		cli.WriteRow(w, cells(item)...)
 	}
-	if more := total - len(items); more > 0 {
-		fmt.Fprintf(w, "and %d more\n", more)
-	}
+	cli.WriteMore(w, total-len(items), "")
 }

@@ -170,9 +170,7 @@ func writeSome[T any](w io.Writer, header []any, items []T, row func(T) []any) {
 	for _, item := range items[:min(len(items), maxListedAgents)] {
 		cli.WriteRow(w, row(item)...)
 	}
-	if more := len(items) - maxListedAgents; more > 0 {
-		fmt.Fprintf(w, "and %d more, which -o yaml lists\n", more)
-	}
+	cli.WriteMore(w, len(items)-maxListedAgents, ", which -o yaml lists")
 }
 
 func describeMismatch(request response.JoinRequest, expected []response.ExpectedAgent) string {

@@ -34,9 +34,7 @@ func writeInstaller(w io.Writer, r *response.InstallerStatus) {
 	for _, o := range r.Objects {
 		cli.WriteRow(w, o.Kind, o.Namespace, o.Name, o.Message)
 	}
-	if more := r.Failed - len(r.Objects); more > 0 {
-		fmt.Fprintf(w, "and %d more\n", more)
-	}
+	cli.WriteMore(w, r.Failed-len(r.Objects), "")
 }
 
 func writeAgent(w io.Writer, r *response.AgentStatus) {
@@ -63,9 +61,7 @@ func writeAgent(w io.Writer, r *response.AgentStatus) {
 	for _, o := range r.Unused {
 		cli.WriteRow(w, o.State, o.Kind, o.Namespace, o.Name, o.Message)
 	}
-	if more := r.UnusedCount() - len(r.Unused); more > 0 {
-		fmt.Fprintf(w, "and %d more\n", more)
-	}
+	cli.WriteMore(w, r.UnusedCount()-len(r.Unused), "")
 }
 
 func writeExtraneous(w io.Writer, r *response.AgentStatus) {
@@ -77,9 +73,7 @@ func writeExtraneous(w io.Writer, r *response.AgentStatus) {
 	for _, o := range r.ExtraneousObjects {
 		cli.WriteRow(w, o.Kind, o.Namespace, o.Name, o.Message)
 	}
-	if more := r.Extraneous - len(r.ExtraneousObjects); more > 0 {
-		fmt.Fprintf(w, "and %d more\n", more)
-	}
+	cli.WriteMore(w, r.Extraneous-len(r.ExtraneousObjects), "")
 }
 
 // writePending prints the changes that a cluster has not acknowledged. It prints nothing if the cluster has

@@ -11,6 +11,8 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
+const wideHint = "; to list them, use -o wide"
+
 // maxClusterRows limits a table of clusters, so that the status fits on one screen.
 const maxClusterRows = 12
 
@@ -59,9 +61,9 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus, f cli.Format) {
 		more -= len(response.ExpandClusters([]string{listed.Cluster}, s.ClusterGroups))
 	}
 	if len(rows) < len(s.NeedsAttention) {
-		fmt.Fprintf(w, "and %d more; to list them, use -o wide\n", more)
-	} else if more > 0 {
-		fmt.Fprintf(w, "and %d more\n", more)
+		cli.WriteMore(w, more, wideHint)
+	} else {
+		cli.WriteMore(w, more, "")
 	}
 	cli.PrintGroupHint(w, s.ClusterGroups)
 }
@@ -90,7 +92,7 @@ func writeFailingServices(w io.Writer, all []response.FailingService, f cli.Form
 	cli.WriteRow(w, "FAILING SERVICE", "LEVEL", "REPORTED BY", "CALLING CLUSTERS", "SERVING CLUSTERS", "DETAILS")
 	for i, s := range all {
 		if i == maxClusterRows && f != cli.FormatWide {
-			fmt.Fprintf(w, "and %d more; to list them, use -o wide\n", len(all)-i)
+			cli.WriteMore(w, len(all)-i, wideHint)
 			break
 		}
 		level := "Warning"
@@ -123,7 +125,7 @@ func writeActiveRollouts(w io.Writer, all []response.Rollout, f cli.Format) {
 	cli.WriteRow(w, "ROLLOUT", "PHASE", "STEP", "MESSAGE")
 	for i, r := range all {
 		if i == maxClusterRows && f != cli.FormatWide {
-			fmt.Fprintf(w, "and %d more; to list them, use -o wide\n", len(all)-i)
+			cli.WriteMore(w, len(all)-i, wideHint)
 			break
 		}
 		phase := string(r.Phase)

@@ -46,10 +46,7 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus, f cli.Format) {
 		cli.WriteRow(w, response.DescribeClusters(s.ClusterGroups, c.Cluster), c.Sync.Label(), c.Health.State,
 			len(c.Objects)+len(c.StillInEffect), cli.ConditionMessage(c.Sync, c.Health))
 	}
-	if len(rows) < len(s.Clusters) {
-		fmt.Fprintf(w, "and %d more rows; to list them, run `meshwright status %s -o wide`\n",
-			len(s.Clusters)-len(rows), document.Name(s.Path))
-	}
+	cli.WriteMore(w, len(s.Clusters)-len(rows), " rows; to list them, run `meshwright status "+document.Name(s.Path)+" -o wide`")
 	for _, c := range s.Clusters {
 		if len(c.Findings) > 0 {
 			fmt.Fprintf(w, "\nFindings on %s:\n", response.DescribeClusters(s.ClusterGroups, c.Cluster))

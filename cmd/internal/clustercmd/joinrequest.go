@@ -37,9 +37,7 @@ func newRequests(conn *cli.Connection) *cobra.Command {
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), f, list, func(w io.Writer) {
 				writeJoinRequests(w, list.Items)
-				if more := list.Total - len(list.Items); more > 0 {
-					fmt.Fprintf(w, "and %d more\n", more)
-				}
+				cli.WriteMore(w, list.Total-len(list.Items), "")
 			})
 		}),
 	}

@@ -93,7 +93,5 @@ func writePausedUpdate(w io.Writer, hold *intent.PausedUpdate) {
 	for _, o := range hold.Objects {
 		cli.WriteRow(w, o.Effect, o.Kind, o.Namespace, o.Name)
 	}
-	if more := hold.Created + hold.Replaced + hold.Deleted - len(hold.Objects); more > 0 {
-		fmt.Fprintf(w, "and %d more\n", more)
-	}
+	cli.WriteMore(w, hold.Created+hold.Replaced+hold.Deleted-len(hold.Objects), "")
 }

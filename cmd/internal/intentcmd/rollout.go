@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -192,7 +193,7 @@ func describeLaggingClusters(r *response.Rollout) string {
 	clusters := response.ExpandClusters(r.Lagging, r.ClusterGroups)
 	names := intent.FormatClusters(clusters[:min(len(clusters), maxLaggingNames)]...)
 	if more := len(clusters) - maxLaggingNames; more > 0 {
-		names += fmt.Sprintf(" and %d more (see lagging in -o yaml)", more)
+		names = abbrev.WithMore(names, more) + " (see lagging in -o yaml)"
 	}
 	if r.Phase == waves.RolledBack {
 		return fmt.Sprintf("clusters that may still have the change: %d; %s", r.LaggingClusters, names)

@@ -1,13 +1,13 @@
 package contextupdate
 
 import (
-	"fmt"
 	"net/http"
 	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 )
@@ -42,7 +42,7 @@ func list[T any](items []T, text func(T) string) string {
 	var b strings.Builder
 	for i, item := range items {
 		if i == maxDetails {
-			fmt.Fprintf(&b, "; and %d more", len(items)-i)
+			b.WriteString("; " + abbrev.More(len(items)-i))
 			break
 		}
 		b.WriteString("; " + text(item))

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/httpgzip"
@@ -158,6 +159,5 @@ func limitWarnings(all []string) []string {
 	if len(all) <= maxWarningHeaders {
 		return all
 	}
-	const listed = maxWarningHeaders - 1
-	return append(all[:listed:listed], "and "+strconv.Itoa(len(all)-listed)+" more warnings: see the status of the affected objects")
+	return abbrev.List(all, maxWarningHeaders-1, " warnings: see the status of the affected objects")
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -30,7 +31,7 @@ func Warnings(next *state.State, changes []state.Change) (out []warning.Warning)
 				"the project's intents remain in effect, but its editors can now only delete them"))
 		}
 		if more := len(found) - maxViolations; more > 0 {
-			found = append(found[:maxViolations], warning.New(warning.WarningsOmitted, c.Path, fmt.Sprintf("and %d more", more)))
+			found = append(found[:maxViolations], warning.New(warning.WarningsOmitted, c.Path, abbrev.More(more)))
 		}
 		for _, w := range found {
 			out = append(out, w.WithSubject("project "+c.Path.Name()))

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
@@ -152,7 +153,7 @@ func (w *writeWarnings) list() []warning.Warning {
 	for i, p := range problems {
 		if i == maxWriteWarnings {
 			out = append(out, warning.New(warning.WarningsOmitted, "",
-				fmt.Sprintf("and %d more: see the status of each intent", len(problems)-i)))
+				abbrev.More(len(problems)-i)+": see the status of each intent"))
 			break
 		}
 		name := plan.ShortName(p.Intent, w.about)
