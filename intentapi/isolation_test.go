@@ -2,6 +2,7 @@ package intentapi_test
 
 import (
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -195,7 +196,7 @@ func emcoBody(t *testing.T, o *intent.Object) string {
 
 func decodeObject(t *testing.T, p intent.Path, body string) *intent.Object {
 	t.Helper()
-	o, err := intent.DecodeObject(p, []byte(body))
+	o, err := intent.DecodeObject(p, []byte(body), json.Unmarshal)
 	if err != nil {
 		t.Fatal(err)
 	}

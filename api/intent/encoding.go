@@ -2,7 +2,6 @@ package intent
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"math"
 
@@ -11,14 +10,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// DecodeObject decodes the JSON metadata and spec of the object at p. The path determines the type of the spec.
-// If p is not an object path, DecodeObject returns an [Error] of kind [Malformed].
-func DecodeObject(p Path, data []byte) (*Object, error) {
-	return DecodeObjectWith(p, data, json.Unmarshal)
-}
-
-// DecodeObjectWith is like [DecodeObject] for any encoding that uses the json tags.
-func DecodeObjectWith(p Path, data []byte, decode func([]byte, any) error) (*Object, error) {
+// DecodeObject decodes the metadata and spec of the object at p, from any encoding that uses the json tags. The path determines
+// the type of the spec. If p is not an object path, DecodeObject returns an [Error] of kind [Malformed].
+func DecodeObject(p Path, data []byte, decode func([]byte, any) error) (*Object, error) {
 	spec := NewSpec(p.Kind())
 	if spec == nil {
 		return nil, Errorf(Malformed, "%q is not an object path", field.Clip(string(p)))

@@ -60,7 +60,7 @@ func verdict(t *testing.T, path Path, base []byte, patch string) string {
 	if err != nil {
 		t.Fatalf("%s: %v", patch, err)
 	}
-	o, err := DecodeObject(path, body)
+	o, err := DecodeObject(path, body, json.Unmarshal)
 	if err != nil {
 		t.Fatalf("%s: %v", patch, err)
 	}
@@ -181,7 +181,7 @@ func TestSizes(t *testing.T) {
 		{serviceAt, `{"ports":[` + many(34, `{}`) + `]}`, []string{"/spec/ports must have at most 33 entries, but has 34"}},
 		{serviceAt + "/routes/x", `{"match":[{"methods":[` + many(257, `""`) + `]}]}`, []string{"/spec/match/0/methods must have at most 256 entries, but has 257"}},
 	} {
-		o, err := DecodeObject(test.path, []byte(`{"metadata":{"name":"`+test.path.Name()+`"},"spec":`+test.spec+`}`))
+		o, err := DecodeObject(test.path, []byte(`{"metadata":{"name":"`+test.path.Name()+`"},"spec":`+test.spec+`}`), json.Unmarshal)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -218,7 +218,7 @@ func FuzzDecodeObjectValidate(f *testing.F) {
 	f.Fuzz(func(t *testing.T, kind int, body []byte) {
 		k := Kinds[uint(kind)%uint(len(Kinds))]
 		p := Path(strings.NewReplacer("{", "", "}", "").Replace(k.Template()))
-		o, err := DecodeObject(p, body)
+		o, err := DecodeObject(p, body, json.Unmarshal)
 		if err != nil {
 			return
 		}
@@ -232,7 +232,7 @@ func FuzzDecodeObjectValidate(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := DecodeObject(p, data)
+		again, err := DecodeObject(p, data, json.Unmarshal)
 		if err != nil {
 			t.Fatalf("the encoded object can't be decoded: %v\n%s", err, data)
 		}

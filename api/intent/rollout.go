@@ -92,7 +92,7 @@ func (v *HeldVersion) UnmarshalCBOR(data []byte) error {
 	err := CBORDecoding.Unmarshal(data, &encoded)
 	v.Path = encoded.Path
 	if err == nil && len(encoded.Object) > 0 {
-		v.Object, err = DecodeObjectWith(v.Path, encoded.Object, CBORDecoding.Unmarshal)
+		v.Object, err = DecodeObject(v.Path, encoded.Object, CBORDecoding.Unmarshal)
 	}
 	return err
 }

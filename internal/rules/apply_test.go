@@ -230,7 +230,7 @@ func (s *scenario) op(method, rest string) (intent.Op, string) {
 	body["metadata"].(map[string]any)["name"] = op.Path.Name()
 	data, err := json.Marshal(body)
 	s.must(err)
-	op.Object, err = intent.DecodeObject(op.Path, data)
+	op.Object, err = intent.DecodeObject(op.Path, data, json.Unmarshal)
 	s.must(err)
 	op.Object.Normalize()
 	s.must(op.Object.Validate())

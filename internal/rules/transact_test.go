@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"testing"
@@ -60,7 +61,7 @@ const serviceAt = intent.Path("/v2/projects/p/groups/g/services/i")
 func TestChildLimit(t *testing.T) {
 	st, at := state.New(), serviceAt.Group()
 	put := func(p intent.Path, spec string) error {
-		o, err := intent.DecodeObject(p, []byte(`{"metadata":{"name":"`+p.Name()+`"},"spec":`+spec+`}`))
+		o, err := intent.DecodeObject(p, []byte(`{"metadata":{"name":"`+p.Name()+`"},"spec":`+spec+`}`), json.Unmarshal)
 		if err != nil {
 			t.Fatal(err)
 		}

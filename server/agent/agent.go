@@ -143,9 +143,6 @@ func (a *Agent) Stop() error {
 // XDSAddr returns the first plaintext address for istiods, or nil.
 func (a *Agent) XDSAddr() net.Addr { return a.downstream.server.Addr() }
 
-// XDSTLSAddr returns the TLS address for istiods, or nil.
-func (a *Agent) XDSTLSAddr() net.Addr { return a.downstream.server.TLSAddr() }
-
 // HTTPAddr returns the address for health checks, metrics and status.
 func (a *Agent) HTTPAddr() net.Addr { return a.http.Addr() }
 

@@ -135,7 +135,7 @@ func TestWhoGetsSecrets(t *testing.T) {
 	}
 	for name, client := range map[string]discovery.AggregatedDiscoveryServiceClient{
 		"a plain xDS client of the hub": dial(h.addr, agentOf(1)), "an istiod of the agent": xdstest.Dial(t, own.XDSAddr().String()),
-		"a TLS client of the agent": dial(own.XDSTLSAddr().String(), agentOf(1)),
+		"a TLS client of the agent": dial(own.downstream.server.TLSAddr().String(), agentOf(1)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			istiod := xdstest.NewIstiod(t.Context(), t, client)

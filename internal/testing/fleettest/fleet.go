@@ -157,7 +157,7 @@ func PutJSON(t testing.TB, st *state.State, i int, key string, body []byte) *sta
 	if err != nil {
 		t.Fatal(err)
 	}
-	o, err := intent.DecodeObject(path, body)
+	o, err := intent.DecodeObject(path, body, json.Unmarshal)
 	if err != nil {
 		t.Fatal(err)
 	}

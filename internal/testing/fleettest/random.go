@@ -255,7 +255,7 @@ func CopySpec[S intent.Spec](p intent.Path, spec S) S {
 	if err != nil {
 		panic(err) // only test values are marshaled here
 	}
-	o, err := intent.DecodeObject(p, body)
+	o, err := intent.DecodeObject(p, body, json.Unmarshal)
 	if err != nil {
 		panic(err)
 	}
