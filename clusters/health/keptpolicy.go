@@ -14,22 +14,19 @@ import (
 type listing int
 
 const (
-	unlisted     listing = iota
-	listed               // an entry accepts this version
-	changed              // the entries accept only other versions
-	unverifiable         // the entries have digests, but the agent is too old to report one
+	unlisted listing = iota
+	listed           // an entry accepts this version
+	changed          // the entries accept only other versions
 )
 
 func (w *workload) listingOf(p intent.PolicyFacts) listing {
 	switch policy := p.Entry(); {
 	case slices.ContainsFunc(w.kept, func(entry v1.KeptPolicy) bool { return entry.Accepts(policy, w.Namespace) }):
 		return listed
-	case !slices.ContainsFunc(w.kept, func(entry v1.KeptPolicy) bool { return entry.Names(policy, w.Namespace) }):
-		return unlisted
-	case p.Digest == "":
-		return unverifiable
+	case p.Digest != "" && slices.ContainsFunc(w.kept, func(entry v1.KeptPolicy) bool { return entry.Names(policy, w.Namespace) }):
+		return changed
 	}
-	return changed
+	return unlisted
 }
 
 // describeList names the workload's keptPolicies in a message.
@@ -44,13 +41,9 @@ func (w *workload) describeList() string {
 func (w *workload) adviseOnListing(p intent.PolicyFacts) string {
 	entry := p.Entry().For(w.Namespace)
 	advice := "To keep it, review it, and add `%s` to %s."
-	switch w.listingOf(p) {
-	case unverifiable:
-		return "The policy is listed, but this agent can't report its digest. Upgrade the agent."
-	case changed:
+	if w.listingOf(p) == changed {
 		entry.Digest = p.Digest
 		advice = "If this version is intended, review it, and add `%s` to %s."
-	case unlisted, listed:
 	}
 	return fmt.Sprintf(advice, entry, w.describeList())
 }

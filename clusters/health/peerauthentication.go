@@ -14,7 +14,7 @@ import (
 // https://istio.io/latest/docs/concepts/security/#peer-authentication.
 func (e *checks) checkPeerAuthentication(w *workload, p intent.PolicyFacts, declared []int) {
 	plain, isRequired := e.plainPorts(w)
-	if !isRequired || p.Mode == "" { // an older agent reports no mode
+	if !isRequired {
 		fix := "Remove the policy from its chart, or deliver it as an IstioResource."
 		if w.isAudited {
 			fix = "Keep the policy until the service enforces its clients. It is then compared with the generated one."

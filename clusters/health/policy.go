@@ -94,7 +94,7 @@ func (e *checks) addUnlessKept(level response.Level, w *workload, p intent.Polic
 		fix = ""
 	case listing == changed:
 		fix = w.adviseOnChange(p)
-	case listing == unverifiable || !p.Entry().Allows() || w.gateway != nil:
+	case !p.Entry().Allows() || w.gateway != nil:
 	case w.isEnforced:
 		fix = "If the clients replace the policy, remove it from its chart: see `meshwright help tasks/init`. " + fix
 	default:

@@ -170,7 +170,7 @@ func (e *checks) checkCARenewal(version string, now time.Time) {
 			"The agent keeps the old mesh CA, because the new one is not valid by the cluster's clock.")
 		f.intents = [][]intent.Path{} // no change has caused it, so it holds up no rollout
 	case e.lacksTwin(version, now):
-		fix := "Upgrade the agent. If it is up to date, check that istiod has ISTIO_MULTIROOT_MESH=true, and restart istiod. Then restart ztunnel."
+		fix := "Check that istiod has ISTIO_MULTIROOT_MESH=true, and restart istiod. Then restart ztunnel."
 		if ca.Message != "" {
 			fix = "The agent can't install the mesh CA: " + ca.Message + ". After you fix that, restart ztunnel."
 		}
