@@ -65,6 +65,10 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest, hu
 		report = new(*known.Report)
 	}
 	report.HubAddress = hubAddress
+	if report.EndsAccess && s.config.Store.State().Format() < state.Format5 {
+		report.EndsAccess = false
+		report.Digest = agentpb.Digest([]byte(report.Digest)) // so that the hub asks again after the store's upgrade
+	}
 	switch {
 	case facts != nil || in.FactsDigest == "":
 	case len(in.Facts) == 0:
@@ -132,6 +136,7 @@ func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 		Refusal:          in.Refusal,
 		ClockSkewSeconds: in.ClockSkewSeconds,
 		OnlyRelays:       in.OnlyRelays,
+		EndsAccess:       in.EndsAccess,
 	}
 	for _, i := range in.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{

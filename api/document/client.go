@@ -13,7 +13,7 @@ func (d *decoder) expandClient(o *Decoded, spec *v1.ClientSpec, at string) *inte
 	client := &intent.ClientSpec{
 		App: spec.App, Labels: spec.Labels, ServiceName: spec.EMCO.ServiceName, ServiceAccount: spec.ServiceAccount,
 		Namespaces: spec.Namespaces, CIDRs: spec.CIDRs, Plaintext: spec.Plaintext, IngressGateway: spec.IngressGateway,
-		Access: d.expandAccess(spec, at), Group: d.expandClientGroup(o.Object.Path, spec, at),
+		Access: d.expandAccess(spec, at), Group: d.expandClientGroup(o.Object.Path, spec, at), Until: intent.Until(spec.Until),
 	}
 	o.sources["/spec/serviceName"] = at + "/emco/serviceName"
 	if !client.IngressGateway {
@@ -91,7 +91,7 @@ func shortenClient(p intent.Path, client *intent.ClientSpec, clientRules []*inte
 	spec := v1.ClientSpec{
 		App: client.App, Labels: client.Labels, ServiceAccount: client.ServiceAccount,
 		Namespaces: client.Namespaces, CIDRs: client.CIDRs, Plaintext: client.Plaintext, IngressGateway: client.IngressGateway,
-		Deny: shortenRules(v1.Deny, clientRules), EMCO: v1.EMCOClient{ServiceName: client.ServiceName},
+		Deny: shortenRules(v1.Deny, clientRules), EMCO: v1.EMCOClient{ServiceName: client.ServiceName}, Until: string(client.Until),
 	}
 	if ref := client.Group; ref != nil {
 		spec.Project = ref.Project

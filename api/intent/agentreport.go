@@ -40,6 +40,8 @@ type AgentReport struct {
 	ClockSkewSeconds int64  `json:"clockSkewSeconds,omitempty"` // the agent's clock minus the hub's clock, in seconds, with a resolution of one minute
 	// Whether the agent only relays xDS, because it has no permissions to apply objects in the cluster's API server.
 	OnlyRelays bool `json:"onlyRelays,omitempty"`
+	// Whether the agent ends a client's access at its `until` by itself, also while it is offline.
+	EndsAccess bool `json:"endsAccess,omitempty"`
 
 	DataPlane v1.DataPlane `json:"dataPlane,omitempty"` // whether sidecars, ztunnels or both are connected to the istiods
 }

@@ -16,6 +16,7 @@ type ClientSpec struct {
 	IngressGateway bool              `json:"ingressGateway,omitempty"` // the client stands for the ingress gateways of the service's clusters
 	ServiceAccount string            `json:"serviceAccount,omitempty"`
 	Access         string            `json:"access,omitempty"` // AccessAll or AccessListed; the default depends on the client's rules
+	Until          Until             `json:"until,omitempty"`  // from this time on, the client has no ALLOW rules
 	Group          *GroupRef         `json:"group,omitempty"`  // the app's group, if different from the service's group
 }
 
@@ -37,11 +38,15 @@ func (c *ClientSpec) Normalize() {
 	if c.CIDRs == nil {
 		c.CIDRs = []string{}
 	}
+	c.Until = c.Until.normalized()
 }
 
 // Validate implements [Spec].
 func (c *ClientSpec) Validate(v *field.Violations) {
 	v.In("access").OneOf(c.Access, "", v1.AccessAll, v1.AccessListed)
+	if c.Until != "" {
+		v.In("until").Check(c.Until.check())
+	}
 	if c.IngressGateway {
 		c.validateGateway(v)
 		return

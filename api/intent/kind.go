@@ -39,6 +39,7 @@ const (
 	KindKeySet  Kind = "KeySet"  // written by Meshwright only
 
 	KindDrainingRoute Kind = "DrainingRoute" // written by Meshwright only
+	KindDeadline      Kind = "Deadline"      // written by Meshwright only
 )
 
 // Kinds lists the user-writable kinds, parents before children. It excludes the agent CA, which has a dedicated
@@ -50,7 +51,7 @@ var Kinds = []Kind{
 
 // AllKinds lists all kinds, in the order in which a State stores its records.
 var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentCA, KindAgent, KindRollout, KindKeySet, KindSharedToken,
-	KindJoinRequest, KindDrainingRoute, KindMeshCA, KindFormerDomain)
+	KindJoinRequest, KindDrainingRoute, KindMeshCA, KindFormerDomain, KindDeadline)
 
 // kindDetails holds each kind's noun for use in messages, and a constructor for its spec.
 var kindDetails = map[Kind]struct {
@@ -80,6 +81,7 @@ var kindDetails = map[Kind]struct {
 	KindFormerDomain:    {"former trust domain", func() Spec { return &FormerDomainSpec{} }},
 	KindKeySet:          {"key set", func() Spec { return &KeySetSpec{} }},
 	KindDrainingRoute:   {"draining route", func() Spec { return &DrainingRouteSpec{} }},
+	KindDeadline:        {"deadline", func() Spec { return &DeadlineSpec{} }},
 }
 
 // Noun returns the name that messages use for an object of kind k, such as "external service".

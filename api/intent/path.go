@@ -50,6 +50,7 @@ var pathTree = []pathNode{
 	),
 	node(KindRollout, "/rollouts/{rollout}"),
 	node(KindDrainingRoute, "/draining-routes/{drainingRoute}"),
+	node(KindDeadline, "/deadlines/{deadline}"),
 	node(KindKeySet, "/key-sets/{keySet}"),
 	node(KindSharedToken, "/shared-tokens/{sharedToken}"),
 	node(KindJoinRequest, "/join-requests/{provider}/{cluster}/{key}"),

@@ -28,6 +28,10 @@ type ClientSpec struct {
 	Allow []Rule `json:"allow,omitzero"`
 	// The calls that the client may not make, even if `allow` matches them. The rules have the same forms as in `allow`.
 	Deny []Rule `json:"deny,omitempty"`
+	// The time at which the client's access ends, in RFC 3339 form with a zone, such as `2027-03-01T18:00:00Z`. From then
+	// on, the client counts as `allow: []`. A cluster's agent ends the access even while it is offline. The service's pods
+	// must have sidecars that enforce its clients.
+	Until string `json:"until,omitempty" jsonschema:"minLength=1"`
 
 	// The group that contains the client's app. Defaults to the service's group.
 	Group string `json:"group,omitempty" jsonschema:"minLength=1"`

@@ -69,6 +69,9 @@ func (o *KubernetesObject) Normalize() {
 	}
 }
 
+// UntilAnnotation tells a cluster's agent when to remove which rules of a generated ALLOW policy.
+const UntilAnnotation = "meshwright.io/until"
+
 var (
 	apiVersionRE = regexp.MustCompile(`^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?v[0-9]+((alpha|beta)[0-9]+)?$`)
 	kindRE       = regexp.MustCompile(`^[A-Z][A-Za-z0-9]{0,62}$`)
@@ -99,6 +102,9 @@ func (o *KubernetesObject) Validate(v *field.Violations) {
 	at.In("labels").CheckLabels(o.Metadata.Labels)
 	for _, k := range slices.Sorted(maps.Keys(o.Metadata.Annotations)) {
 		at.In("annotations").In(k).Check(field.CheckLabelKey(k))
+	}
+	if _, isSet := o.Metadata.Annotations[UntilAnnotation]; isSet {
+		at.In("annotations").In(UntilAnnotation).Add("is reserved for generated policies: remove it, and set `until` in a Service's client")
 	}
 }
 

@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -50,6 +51,11 @@ type ProjectSpec struct {
 	ClientProjects []string `json:"clientProjects,omitempty"`
 	// The Prometheus queries that the project's rollouts may use as their `metric`. A query must match exactly.
 	MetricQueries []string `json:"metricQueries,omitempty"`
+	// The namespaces in which only one of `approvers`, or an admin, can make a write that may give access to pods. This binds the
+	// editors of all projects. Everybody who may edit can still revoke access. Protecting a namespace doesn't grant it.
+	ProtectedNamespaces []string `json:"protectedNamespaces,omitempty"`
+	// The users and groups who may give access in `protectedNamespaces`. They also need the editor role for what they write.
+	Approvers []Subject `json:"approvers,omitempty"`
 	// Limits for the project's viewers and editors. Omitted limits use their defaults.
 	Quota Quota `json:"quota,omitzero"`
 }
@@ -75,6 +81,13 @@ type Quota struct {
 // SelectsCluster reports whether ClusterSelector grants a cluster with these labels. An empty selector grants none.
 func (p *ProjectSpec) SelectsCluster(labels map[string]string) bool {
 	return (&Selector{MatchLabels: p.ClusterSelector}).Matches(labels)
+}
+
+// HasApprover reports whether a user, or one of the user's groups, is in Approvers.
+func (p *ProjectSpec) HasApprover(user string, groups []string) bool {
+	return slices.ContainsFunc(p.Approvers, func(s Subject) bool {
+		return (s.User != "" && s.User == user) || (s.Group != "" && slices.Contains(groups, s.Group))
+	})
 }
 
 // Normalize converts values to their canonical form, and fills in defaults.
@@ -113,6 +126,13 @@ func (p *ProjectSpec) Validate(v *field.Violations) {
 	checkEach("credentialNames", p.CredentialNames, field.CheckDNSName)
 	checkEach("jwksHosts", p.JWKSHosts, field.CheckHostOrIP)
 	checkEach("clientProjects", p.ClientProjects, field.CheckName)
+	checkEach("protectedNamespaces", p.ProtectedNamespaces, field.CheckDNSLabel)
+	for i, s := range p.Approvers {
+		s.validate(v.In("approvers").At(i))
+	}
+	if len(p.Approvers) > 0 && len(p.ProtectedNamespaces) == 0 {
+		v.In("approvers").Add("has no effect without protectedNamespaces: list the namespaces to protect, or omit this field")
+	}
 	v.In("metricQueries").EachNotEmpty(p.MetricQueries)
 	p.Quota.validate(v.In("quota"))
 }

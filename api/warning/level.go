@@ -10,7 +10,7 @@ var Tolerated = []Name{
 	RemoteCallsNeedSidecar, RemoteNameConflict,
 
 	// All of the intent is in effect.
-	JWKSStale,
+	AccessEndsOnlyOnline, JWKSStale,
 
 	// The limit follows from the nature of the service, so no change to the intent removes it.
 	IdentityNotEnforced, InstanceNotAddressable, KubernetesNameStaysLocal, ManualForwardingRequired, TLSModeOverridden,

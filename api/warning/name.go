@@ -443,6 +443,8 @@ const (
 	HubNotReachable Name = "HubNotReachable"
 	// InstallerChangeIgnored means that an installer's change to a cluster record was ignored.
 	InstallerChangeIgnored Name = "InstallerChangeIgnored"
+	// AccessEndsOnlyOnline means that a cluster can't end a client's access at its `until` while it is offline.
+	AccessEndsOnlyOnline Name = "AccessEndsOnlyOnline"
 	// AgentTooOld means that the hub no longer supports the release of a cluster's agent.
 	AgentTooOld Name = "AgentTooOld"
 	// CertificateExpiring means that a certificate has expired, or is overdue for renewal.
@@ -562,6 +564,7 @@ var Names = []Name{
 
 	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubListedTwice, HubNotReachable, InstallerChangeIgnored,
 	AgentTooOld, CertificateExpiring, RotationInProgress, MeshCANotIssued, MeshCAKeepsKey, MeshCAUnconstrained, RecordValuesKept,
+	AccessEndsOnlyOnline,
 	RetirementKept, RoleBindingReactivated, IdentitiesShared, TrustDomainChanged, TrustDomainReused, TrustDomainShared,
 
 	FormerTrustDomainsNotExported, HostSuffixNotExported, PrivateKeyNotExported, RestoreKeepsClusters, RestoreLosesWrites,

@@ -1026,7 +1026,9 @@ type ReportRequest struct {
 	ClockSkewSeconds int64 `protobuf:"zigzag64,60,opt,name=clock_skew_seconds,json=clockSkewSeconds,proto3" json:"clock_skew_seconds,omitempty"`
 	// Why the hub refuses the agent's stream even though it accepts the agent's certificate, or "" if the
 	// stream is not refused.
-	Refusal       string `protobuf:"bytes,61,opt,name=refusal,proto3" json:"refusal,omitempty"`
+	Refusal string `protobuf:"bytes,61,opt,name=refusal,proto3" json:"refusal,omitempty"`
+	// True if the agent removes a policy's rules at the times that its annotation meshwright.io/until lists.
+	EndsAccess    bool `protobuf:"varint,62,opt,name=ends_access,json=endsAccess,proto3" json:"ends_access,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1234,6 +1236,13 @@ func (x *ReportRequest) GetRefusal() string {
 		return x.Refusal
 	}
 	return ""
+}
+
+func (x *ReportRequest) GetEndsAccess() bool {
+	if x != nil {
+		return x.EndsAccess
+	}
+	return false
 }
 
 // Installation is the last result of applying a bundle to the cluster's API server.
@@ -2013,7 +2022,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"StoredType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1c\n" +
-	"\tresources\x18\x02 \x03(\fR\tresources\"\xea\a\n" +
+	"\tresources\x18\x02 \x03(\fR\tresources\"\x8b\b\n" +
 	"\rReportRequest\x12\x16\n" +
 	"\x06digest\x18\x1e \x01(\tR\x06digest\x12\x1a\n" +
 	"\babridged\x18\x1f \x01(\bR\babridged\x12!\n" +
@@ -2044,7 +2053,9 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\btimeline\x182 \x01(\tR\btimeline\x12F\n" +
 	"\rpaused_update\x183 \x01(\v2!.meshwright.agent.v1.PausedUpdateR\fpausedUpdate\x12,\n" +
 	"\x12clock_skew_seconds\x18< \x01(\x12R\x10clockSkewSeconds\x12\x18\n" +
-	"\arefusal\x18= \x01(\tR\arefusal\"\xee\x01\n" +
+	"\arefusal\x18= \x01(\tR\arefusal\x12\x1f\n" +
+	"\vends_access\x18> \x01(\bR\n" +
+	"endsAccess\"\xee\x01\n" +
 	"\fInstallation\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\x04R\brevision\x12\x16\n" +

@@ -59,7 +59,7 @@ func (tx *txn) rollBack(c Command, o *intent.Object) (err error) {
 func abortedEdits(held, stored *state.State, paths []intent.Path) map[intent.Path]intent.Edits {
 	changes := held.ChangesTo(stored, paths)
 	doesMore := map[intent.Path]bool{}
-	for _, c := range withoutRevocations(held, stored, changes) {
+	for _, c := range WithoutRevocations(held, stored, changes) {
 		if c.New != nil || !onlyGrantsAccess(c.Old) {
 			doesMore[c.Path.Document()] = true
 		}

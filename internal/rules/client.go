@@ -128,11 +128,14 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 	return false
 }
 
-// hasOnlyCallersOf reports whether c identifies the same callers as other, or some of them. Both must exist.
+// hasOnlyCallersOf reports whether c identifies the same callers as other, or some of them, and ends no later. Both must exist.
 func (c clientVersion) hasOnlyCallersOf(other clientVersion) bool {
 	own := *c.object().ClientSpec()
 	all := other.object().ClientSpec()
 	own.Access = all.Access
+	if own.Until.Earlier(all.Until) == own.Until {
+		own.Until = all.Until
+	}
 
 	// The omitted callers would escape the DENY rules. An empty list has another meaning.
 	if len(other.rules(v1.Deny)) == 0 {

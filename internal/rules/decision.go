@@ -195,6 +195,8 @@ type txn struct {
 	revision intent.Revision
 	at       time.Time
 
+	now time.Time // the command's time, which is before at if an earlier write was dated in the future
+
 	heldDeletions  []*intent.Object                   // deleted objects that can be in effect only where they are held
 	healthProblems func(*intent.RolloutSpec) []uint32 // Command.HealthProblems
 	knownMatchKeys map[*intent.Object][]string        // cached per route, because each route is compared with all others
@@ -207,7 +209,7 @@ type txn struct {
 func begin(st *state.State, at time.Time) *txn {
 	tx := st.Begin(at)
 	next := tx.View()
-	return &txn{Txn: tx, base: st, next: next, revision: next.Revision(), at: next.Time(), wantedVIPs: map[intent.Path]v1.VIP{}}
+	return &txn{Txn: tx, base: st, next: next, revision: next.Revision(), at: next.Time(), now: at, wantedVIPs: map[intent.Path]v1.VIP{}}
 }
 
 // changeObjects applies a command that writes objects, and then updates the objects derived from them.
@@ -263,11 +265,13 @@ func (tx *txn) applyTransaction(c Command, d *Decision) error {
 	}
 
 	changes := tx.changesInGroups()
-	otherChanges := withoutRevocations(tx.base, tx.next, changes)
+	otherChanges := WithoutRevocations(tx.base, tx.next, changes)
 	doesMore := len(otherChanges) > 0 || slices.ContainsFunc(tx.heldDeletions, isMoreThanAccess)
 	if !doesMore {
 		d.RevokesInGroups = len(changes)+len(tx.heldDeletions) > 0
-		d.IsRevocation = d.RevokesInGroups && !slices.ContainsFunc(tx.Changes(), func(c state.Change) bool { return !CanHold(c) })
+		d.IsRevocation = d.RevokesInGroups && !slices.ContainsFunc(tx.Changes(), func(c state.Change) bool {
+			return !CanHold(c) && c.Path.Kind() != intent.KindDeadline
+		})
 		return nil
 	}
 

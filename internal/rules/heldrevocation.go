@@ -131,7 +131,7 @@ func (r heldRevocation) restrict(p, revoked intent.Path) {
 }
 
 // remainingCallers returns the spec of a held client without the namespaces and CIDRs that were revoked from the stored
-// client. If no caller remains, the spec still has its namespaces, to which its DENY rules apply.
+// client, and with the earlier of their times. If no caller remains, the spec still has its namespaces, to which its DENY rules apply.
 func (r heldRevocation) remainingCallers(held, stored clientVersion) (_ intent.ClientSpec, hasCallers bool) {
 	spec := *cmp.Or(held.object(), stored.object()).ClientSpec()
 	if held.allowsNothing() || stored.allowsNothing() {
@@ -141,6 +141,7 @@ func (r heldRevocation) remainingCallers(held, stored clientVersion) (_ intent.C
 	}
 
 	before, after := r.before.Get(stored.path).ClientSpec(), stored.object().ClientSpec()
+	spec.Until = spec.Until.Earlier(after.Until)
 	spec.CIDRs = without(spec.CIDRs, without(before.CIDRs, after.CIDRs))
 	if spec.Plaintext && len(spec.CIDRs) == 0 {
 		spec.Plaintext = false

@@ -97,6 +97,9 @@ func (r restorer) replaceObjects() {
 		r.putFormerDomain(*o.FormerDomainSpec())
 	}
 	r.recordFormerDomains()
+	for _, op := range r.next.MissingDeadlines(r.now) {
+		r.applyPut(op, nil)
+	}
 }
 
 // restores reports whether the backup's version of an object takes precedence over the store's. own is the
@@ -107,6 +110,8 @@ func (r restorer) restores(kind intent.Kind, own *intent.Object) bool {
 		return false
 	case intent.KindFormerDomain: // the store's and the backup's former domains are merged
 		return false
+	case intent.KindDeadline:
+		return own == nil
 	case intent.KindMeshCA: // a rotation may have removed a stolen root since the backup
 		return own == nil || !r.base.Timeline().IsRelated(r.backup.Timeline())
 	case intent.KindRoleBinding, intent.KindProject, intent.KindRollout, intent.KindDrainingRoute:
@@ -121,6 +126,8 @@ func (r restorer) restores(kind intent.Kind, own *intent.Object) bool {
 func (r restorer) deletes(own *intent.Object) bool {
 	switch own.Kind() {
 	case intent.KindAgentCA, intent.KindMeshCA, intent.KindDrainingRoute: // connected clusters still rely on them
+		return false
+	case intent.KindDeadline: // access that has ended stays ended
 		return false
 	case intent.KindAgent:
 		return r.deletes(r.base.Get(own.Path.Parent()))

@@ -12,9 +12,9 @@ import (
 	"github.com/meshwright/meshwright/internal/topology"
 )
 
-// withoutRevocations returns the changes from old to next that may do more than remove or narrow declared clients and
+// WithoutRevocations returns the changes from old to next that may do more than remove or narrow declared clients and
 // their rules. The comparison is conservative: a change is kept unless it is certain to allow nothing new.
-func withoutRevocations(old, next *state.State, changes []state.Change) []state.Change {
+func WithoutRevocations(old, next *state.State, changes []state.Change) []state.Change {
 	isNarrowed := map[intent.Path]bool{} // a client is compared once, together with all of its rules
 	return slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool {
 		switch client := clientOf(c.Path); {

@@ -31,6 +31,7 @@ func (tx *txn) transact(ops []intent.Op, r *Result) error {
 	tx.blockDeletedClients(ops)
 	tx.writeLimits(ops)
 	tx.recordFormerDomains()
+	tx.recordDeadlines()
 	return tx.validateChanges(ops)
 }
 

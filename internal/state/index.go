@@ -44,31 +44,33 @@ const (
 	ByEntryAddress           Index = "entryaddress"     // address of a ServiceEntry → Istio resource
 	ByRuleHost               Index = "rulehost"         // see RuleHosts → Istio resource
 
-	ByRoutedCluster   Index = "routedcluster" // cluster → route that names it
-	ByMirror          Index = "mirror"        // service → route that mirrors calls to it
-	ByRouteHost       Index = "routehost"     // host that a VirtualService routes → Istio resource
-	ByNamedHost       Index = "namedhost"     // see NamedHosts → Istio resource
-	ByExternal        Index = "external"      // external name → service
-	ByExternalDomain  Index = "externalzone"  // see DomainsAbove → service
-	ByExternalPort    Index = "externalport"  // exposed plain TCP port → service
-	ByCertificate     Index = "certificate"   // see CertificateKey → service
-	ByNamespace       Index = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
-	ByLogicalCloud    Index = "cloud"         // logical cloud → group that names it
-	ByClosedNamespace Index = "closed"        // namespace, and "" for all → group that closes it
-	BySidecarScope    Index = "scope"         // namespace → group that sets sidecarScope
-	BySubject         Index = "subject"       // user or group → role binding
-	ByClusterRole     Index = "cluster-role"  // cluster and subject → binding of the cluster role
-	ByGenerated       Index = "generated"     // name or host of a generated object → generator result
-	ByClientNamespace Index = "clientns"      // namespace and group → client that lists the namespace and whose app is in the group
-	BySet             Index = "set"           // value of [intent.SetLabel] → any object
-	ByDataPlane       Index = "dataplane"     // "" → cluster or group that specifies a data plane
-	ByInstanceHost    Index = "instancehost"  // see HostOfInstance → service, external service or ServiceEntry
-	ByScopeLabel      Index = "scopelabel"    // label key → service with that label scope
-	ByKeySet          Index = "keyset"        // jwksUri → service
-	ByActiveRollout   Index = "rollout"       // "" → rollout that has not ended
-	ByRolloutGroup    Index = "rolloutgroup"  // group → active rollout that writes there
-	ByAbortedGroup    Index = "abortedgroup"  // group → rollout whose aborted change is there
-	ByRolloutShare    Index = "rolloutshare"  // see RolloutShares → rollout
+	ByRoutedCluster      Index = "routedcluster" // cluster → route that names it
+	ByMirror             Index = "mirror"        // service → route that mirrors calls to it
+	ByRouteHost          Index = "routehost"     // host that a VirtualService routes → Istio resource
+	ByNamedHost          Index = "namedhost"     // see NamedHosts → Istio resource
+	ByExternal           Index = "external"      // external name → service
+	ByExternalDomain     Index = "externalzone"  // see DomainsAbove → service
+	ByExternalPort       Index = "externalport"  // exposed plain TCP port → service
+	ByCertificate        Index = "certificate"   // see CertificateKey → service
+	ByNamespace          Index = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
+	ByLogicalCloud       Index = "cloud"         // logical cloud → group that names it
+	ByClosedNamespace    Index = "closed"        // namespace, and "" for all → group that closes it
+	ByProtectedNamespace Index = "protected"     // namespace → project that protects it
+	BySidecarScope       Index = "scope"         // namespace → group that sets sidecarScope
+	BySubject            Index = "subject"       // user or group → role binding
+	ByClusterRole        Index = "cluster-role"  // cluster and subject → binding of the cluster role
+	ByGenerated          Index = "generated"     // name or host of a generated object → generator result
+	ByClientNamespace    Index = "clientns"      // namespace and group → client that lists the namespace and whose app is in the group
+	BySet                Index = "set"           // value of [intent.SetLabel] → any object
+	ByDataPlane          Index = "dataplane"     // "" → cluster or group that specifies a data plane
+	ByInstanceHost       Index = "instancehost"  // see HostOfInstance → service, external service or ServiceEntry
+	ByScopeLabel         Index = "scopelabel"    // label key → service with that label scope
+	ByKeySet             Index = "keyset"        // jwksUri → service
+	ByUntil              Index = "until"         // time → client with that time, or active rollout that holds one
+	ByActiveRollout      Index = "rollout"       // "" → rollout that has not ended
+	ByRolloutGroup       Index = "rolloutgroup"  // group → active rollout that writes there
+	ByAbortedGroup       Index = "abortedgroup"  // group → rollout whose aborted change is there
+	ByRolloutShare       Index = "rolloutshare"  // see RolloutShares → rollout
 
 	ByDrainingPods   Index = "drainingpods"   // see [intent.AppPods.Key] → draining route
 	ByDrainingHost   Index = "draininghost"   // former gateway host → draining route
@@ -111,6 +113,36 @@ func (s *State) scanIndex(prefix string, yield func(intent.Path) bool) {
 	open(s.index).Ascend(prefix, func(key string, p intent.Path) bool {
 		return strings.HasPrefix(key, prefix) && yield(p)
 	})
+}
+
+// Values yields the distinct values in the index c, in order. They must contain neither a slash nor an asterisk; see [prefixKey].
+// The cost does not depend on how many paths each value has.
+func (s *State) Values(c Index) iter.Seq[string] {
+	s.reads.add(prefixKey(c, ""))
+	return func(yield func(string) bool) {
+		for value := s.nextValue(c, ""); value != "" && yield(value); {
+			value = s.nextValue(c, value)
+		}
+	}
+}
+
+// HasValues reports whether [State.Values] yields anything.
+func (s *State) HasValues(c Index) bool {
+	s.reads.add(prefixKey(c, ""))
+	return s.nextValue(c, "") != ""
+}
+
+// nextValue returns the first value in the index c that sorts after after, or "".
+//
+//go:noinline // see tree.go
+func (s *State) nextValue(c Index, after string) (next string) {
+	open(s.index).Ascend(indexKeyAfter(c, after), func(key string, _ intent.Path) bool {
+		if index, value := parseIndexKey(key); index == c {
+			next = value
+		}
+		return false
+	})
+	return next
 }
 
 // ObjectsAt yields the object at each of paths.
@@ -186,6 +218,9 @@ func (s *State) AddKeys(o *intent.Object, add func(Index, string)) {
 		if spec.Group != nil {
 			add(ByClientGroup, string(spec.Group.Path()))
 		}
+		if spec.Until != "" {
+			add(ByUntil, string(spec.Until))
+		}
 		for _, ns := range spec.Namespaces {
 			add(ByClientNamespace, ns+string(intent.ClientGroup(o)))
 		}
@@ -199,6 +234,10 @@ func (s *State) AddKeys(o *intent.Object, add func(Index, string)) {
 		addRolloutKeys(spec, add)
 	case *intent.DrainingRouteSpec:
 		addDrainingRouteKeys(spec, add)
+	case *v1.ProjectSpec:
+		for _, namespace := range spec.ProtectedNamespaces {
+			add(ByProtectedNamespace, namespace)
+		}
 	case *v1.RoleBindingSpec:
 		for _, subject := range spec.Subjects {
 			add(BySubject, subjectKey(subject))

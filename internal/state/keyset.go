@@ -28,25 +28,12 @@ func (s *State) KeySetURIs() []string {
 	}
 	var uris []string
 	for _, st := range states {
-		for uri := st.nextKeySetURI(""); uri != ""; uri = st.nextKeySetURI(uri) {
+		for uri := st.nextValue(ByKeySet, ""); uri != ""; uri = st.nextValue(ByKeySet, uri) {
 			uris = append(uris, uri)
 		}
 	}
 	slices.Sort(uris)
 	return slices.Compact(uris)
-}
-
-// nextKeySetURI returns the first URI in the index that sorts after after, or "".
-//
-//go:noinline // see tree.go
-func (s *State) nextKeySetURI(after string) (uri string) {
-	open(s.index).Ascend(indexKeyAfter(ByKeySet, after), func(key string, _ intent.Path) bool {
-		if index, value := parseIndexKey(key); index == ByKeySet {
-			uri = value
-		}
-		return false
-	})
-	return uri
 }
 
 // ProjectOfKeySet returns the project that uses the jwksUri uri, if it is the only such project and has grants.

@@ -98,6 +98,11 @@ func addRolloutKeys(r *intent.RolloutSpec, add func(Index, string)) {
 		for _, p := range append(r.Paths(), r.Hold.Paths()...) {
 			add(ByRolloutGroup, rolloutKey(p))
 		}
+		for o := range r.Hold.Objects {
+			if client, isClient := o.Spec.(*intent.ClientSpec); isClient && client.Until != "" {
+				add(ByUntil, string(client.Until))
+			}
+		}
 		for _, vip := range r.Hold.VIPs {
 			add(ByVIP, vip.V4.String())
 			add(ByVIP, vip.V6.String())

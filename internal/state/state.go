@@ -30,7 +30,7 @@ type State struct {
 	// States share one lock.
 	copying *sync.Mutex
 
-	objects       [23]tree[intent.Path, *intent.Object]   // in the order of AllKinds
+	objects       [24]tree[intent.Path, *intent.Object]   // in the order of AllKinds
 	index         tree[string, intent.Path]               // see index.go
 	vips          tree[string, v1.VIP]                    // by global host
 	statuses      tree[intent.Path, intent.ClusterStatus] // by cluster

@@ -20,9 +20,19 @@ func ListsAddresses(s *state.State, service *intent.Object) bool {
 	return service.ServiceSpec().OutsideCallers == v1.OutsideCIDRs || len(ClientsWithCIDRs(s, service.Path)) > 0
 }
 
-// RestrictsClient reports whether a client is limited to the calls that match its ALLOW rules. The
+// HasEnded reports whether a client's time has passed. Its ALLOW rules are then not in effect. client may be nil.
+func HasEnded(s *state.State, client *intent.Object) bool {
+	return client != nil && s.HasDeadline(client.ClientSpec().Until)
+}
+
+// RestrictsClient reports whether a client is limited to the calls that match its ALLOW rules in effect. The
 // result matters only if the service restricts or audits its callers.
 func RestrictsClient(s *state.State, client *intent.Object) bool {
+	return HasEnded(s, client) || HasAllowList(s, client)
+}
+
+// HasAllowList reports whether a client declares the only calls that it may make.
+func HasAllowList(s *state.State, client *intent.Object) bool {
 	if access := client.ClientSpec().Access; access != "" {
 		return access == v1.AccessListed
 	}
@@ -32,7 +42,11 @@ func RestrictsClient(s *state.State, client *intent.Object) bool {
 // RulesOfClient returns the rules with the given action that are in effect for the client at p, which need not exist. A
 // client that may make all calls has one ALLOW rule without limits.
 func RulesOfClient(s *state.State, p intent.Path, action v1.Action) (rules []*v1.ClientRuleSpec) {
-	if client := s.Get(p); action == v1.Allow && client != nil && !RestrictsClient(s, client) {
+	switch client := s.Get(p); {
+	case action != v1.Allow || client == nil:
+	case HasEnded(s, client):
+		return nil
+	case !HasAllowList(s, client):
 		return []*v1.ClientRuleSpec{{Action: v1.Allow, Paths: []string{}, Methods: []string{}}}
 	}
 	for o := range s.List(intent.KindClientRule, p) {

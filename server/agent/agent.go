@@ -74,7 +74,7 @@ func Start(ctx context.Context, c Config) (*Agent, error) {
 		identity: identity, upstream: upstream, mirror: snapshot.NewMirror(), cancel: cancel,
 		joiner: &joiner{config: c, upstream: upstream, identity: identity, log: c.Logger},
 		renewer: &renewer{
-			upstream: upstream, identity: identity, clock: clock, log: c.Logger,
+			upstream: upstream, identity: identity, clock: clock, accessClock: &accessClock{local: c.now}, log: c.Logger,
 			isIPv6Only: c.IsIPv6Only, wake: make(chan struct{}, 1),
 		},
 		clock: clock,
@@ -105,9 +105,12 @@ func (a *Agent) startComponents(ctx context.Context) error {
 		return err
 	}
 	a.running.Go(func() error { return a.downstream.server.Run(ctx) })
-	if err := a.startInstallation(ctx, a.link.Load().configuration); err != nil {
+	own := a.link.Load().configuration
+	if err := a.startInstallation(ctx, own); err != nil {
 		return err
 	}
+	a.running.Go(func() error { return own.endAccess(ctx) })
+	a.running.Go(func() error { return own.saveAccessClock(ctx) })
 	a.running.Go(func() error { return a.joiner.run(ctx) })
 	a.running.Go(func() error { return a.renewer.run(ctx) })
 	observer, err := newObserver(a.config, a.storage)
@@ -208,7 +211,9 @@ func (a *Agent) openConfiguration() (err error) {
 	c := &configuration{
 		cluster: cluster, mirror: a.mirror, file: newLastKnownGood(a.storage, cluster), identity: a.identity,
 		metrics: a.metrics, log: log, takesSecrets: a.config.appliesObjects(),
+		clock: a.renewer.accessClock, recheckClock: a.renewer.checkSoon,
 	}
+	c.clock.load(a.storage)
 	c.load()
 	a.link.Store(&link{
 		upstream: a.upstream, configuration: c, renewer: a.renewer,

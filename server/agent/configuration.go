@@ -30,8 +30,11 @@ type configuration struct {
 	takesSecrets bool // the agent may apply objects in the cluster
 	metrics      *metrics
 	log          *slog.Logger
+	clock        *accessClock
+	recheckClock func() // asks the hub for its time, in case access has ended only because the local clock has jumped
 
 	beforeServing func(*version) // called with each new version before it is served to the istiods; may be nil
+	serving       channelLock    // orders the calls of serve
 
 	mu          sync.Mutex        // guards the rest
 	current     *version          // nil before the first update
@@ -43,11 +46,15 @@ type configuration struct {
 
 // version is the configuration at one checkpoint.
 type version struct {
-	snap       *snapshot.Snapshot
+	snap       *snapshot.Snapshot // as the hub has signed it
 	signed     *agentpb.SignedCheckpoint
 	checkpoint *agentpb.Checkpoint
 	position   timeline.Position
 	storeError error // why the version would not survive a restart
+
+	times  []intent.Until     // when rules of snap end
+	ended  []intent.Until     // those of times that have passed
+	served *snapshot.Snapshot // snap without the ended rules, for the istiods and the API server
 }
 
 // errOutOfSync indicates that applying an update to the agent's configuration does not produce the hub's
@@ -206,7 +213,7 @@ func (c *configuration) build(
 	if err := checkpoint.Match(described, snap); err != nil {
 		return nil, err
 	}
-	return &version{snap: snap, signed: signed, checkpoint: described}, nil
+	return &version{snap: snap, signed: signed, checkpoint: described, times: endingTimes(snap), served: snap}, nil
 }
 
 // checkNames rejects an update that lists a resource twice. A type's version is computed incrementally from its
@@ -227,6 +234,9 @@ func checkNames(updates map[resource.TypeID]snapshot.TypeUpdate) error {
 
 // publish makes a configuration the current one.
 func (c *configuration) publish(next *version) {
+	c.serving.Lock()
+	defer c.serving.Unlock()
+	next = c.withoutEnded(next)
 	c.mu.Lock()
 	c.current = next
 	c.pauseReason = ""
@@ -234,13 +244,18 @@ func (c *configuration) publish(next *version) {
 	c.position = next.position
 	c.paused = nil
 	c.mu.Unlock()
-	if c.beforeServing != nil {
-		c.beforeServing(next)
-	}
-	c.mirror.Publish(next.snap)
+	c.serve(next)
 	c.metrics.paused.WithLabelValues(c.cluster.ClusterName()).Set(0)
 	c.metrics.revision.WithLabelValues(c.cluster.ClusterName()).Set(float64(next.checkpoint.Revision))
 	c.metrics.resources.WithLabelValues(c.cluster.ClusterName()).Set(float64(next.snap.Len()))
+}
+
+// serve passes the current version to both delivery channels. The caller holds serving.
+func (c *configuration) serve(current *version) {
+	if c.beforeServing != nil {
+		c.beforeServing(current)
+	}
+	c.mirror.Publish(current.served)
 }
 
 // latest returns the current version, or nil if there is none.

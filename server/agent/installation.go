@@ -121,7 +121,7 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 		if v == nil {
 			return false
 		}
-		hasSameObjects := v.checkpoint.BundleVersion == etag && hasSameSecrets(in.fetched, v)
+		hasSameObjects := v.checkpoint.BundleVersion == etag && hasSameSecrets(in.fetched, v) && slices.Equal(in.fetched.ended, v.ended)
 		// With ambient pods, the same policies are not just copies, so their namespaces are required.
 		if hasSameObjects && in.fetched.snap.Summary().HasAmbientPods() == v.snap.Summary().HasAmbientPods() {
 			return false
@@ -132,7 +132,7 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 	if !in.await(ctx, isNew) {
 		return nil, ctx.Err()
 	}
-	manifests, altered, err := bundle.AgentObjects(v.snap)
+	manifests, altered, err := bundle.AgentObjects(v.served)
 	if err != nil {
 		return nil, err
 	}

@@ -23,16 +23,18 @@ const renewalInterval = 10 * time.Minute
 // renewer renews the agent's certificate as often as the mesh CA, by the hub's clock. It also renews the
 // certificate when the hub's CAs have changed, or when the hub refuses the certificate.
 type renewer struct {
-	upstream *upstream
-	identity *identityFile
-	clock    *hubClock
-	log      *slog.Logger
+	upstream    *upstream
+	identity    *identityFile
+	clock       *hubClock
+	accessClock *accessClock
+	log         *slog.Logger
 
 	isIPv6Only bool // see [Config.IsIPv6Only]
 
 	wake            chan struct{}
 	isRefused       atomic.Bool // a node has refused the certificate
 	lacksCA         atomic.Bool // a node has signed with a key that the agent does not recognize
+	needsCheck      atomic.Bool // the local clock may have jumped
 	hopeless        *identity   // the identity that a node has permanently refused to renew
 	isCheckComplete bool        // the last check does not need to be retried
 	failure         string      // the error from the last renewal
@@ -44,6 +46,12 @@ func (r *renewer) linkServed() {
 	case r.wake <- struct{}{}:
 	default: // a wakeup is already pending
 	}
+}
+
+// checkSoon makes the renewer read the hub's clock now, or as soon as the hub can be reached.
+func (r *renewer) checkSoon() {
+	r.needsCheck.Store(true)
+	r.linkServed()
 }
 
 // linkFailed tells the renewer why a stream ended. The link's backoff therefore also paces the retries of an
@@ -73,6 +81,9 @@ func (r *renewer) run(ctx context.Context) error {
 			r.isCheckComplete = false
 		case <-r.wake:
 		}
+		if r.needsCheck.Swap(false) {
+			r.isCheckComplete = false
+		}
 		isRefused := r.isRefused.Swap(false) && r.hopeless != r.identity.current.Load()
 		isDue := r.lacksCA.Swap(false) || isRefused
 		if !isDue && !r.isCheckComplete {
@@ -98,6 +109,7 @@ func (r *renewer) check(ctx context.Context) (isDue bool, err error) {
 	}
 	now := time.Unix(info.UnixTime, 0)
 	r.clock.set(now)
+	r.accessClock.set(now)
 	id := r.identity.current.Load()
 	age := now.Sub(id.certificate.NotBefore)
 	lifetime := id.certificate.NotAfter.Sub(id.certificate.NotBefore)

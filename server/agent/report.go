@@ -65,7 +65,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		}
 		proto.Merge(next, compared)
 		link := a.clusterStatus(a.link.Load())
-		if err := observer.observe(ctx, seen, current.snap, link.Connected && link.Since.Equal(sender.linkSince)); err != nil {
+		if err := observer.observe(ctx, seen, current.served, link.Connected && link.Since.Equal(sender.linkSince)); err != nil {
 			return err
 		}
 
@@ -83,6 +83,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 		next.PausedUpdate = own.pausedUpdate()
 		next.Version = current.checkpoint.XdsVersion
 		next.Refusal = rejection
+		next.EndsAccess = true
 		next.ClockSkewSeconds = a.clock.skewSeconds()
 		if err := sender.send(ctx, next, link.Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("failed to send a report, will retry", "error", reasonOf(err))
@@ -95,7 +96,7 @@ func (a *Agent) report(ctx context.Context, observer *observer) error {
 func newTarget(current *version, installed *agentpb.Installation) istiod.Target {
 	isComplete := installed.GetFailed() == 0 && installed.GetError() == ""
 	return istiod.Target{
-		Snapshot:  current.snap,
+		Snapshot:  current.served,
 		Bundle:    installed.GetVersion(),
 		IsApplied: isComplete && installed.GetVersion() == current.checkpoint.BundleVersion,
 	}

@@ -17,7 +17,7 @@ const reconnectTime = 3 * time.Minute
 func storedSnapshot(c *configuration) func(*snapshot.Snapshot) *snapshot.Snapshot {
 	var stored atomic.Pointer[snapshot.Snapshot]
 	if v := c.latest(); v != nil {
-		stored.Store(v.snap)
+		stored.Store(v.served)
 	}
 	time.AfterFunc(reconnectTime, func() { stored.Store(nil) })
 	return func(*snapshot.Snapshot) *snapshot.Snapshot { return stored.Load() }

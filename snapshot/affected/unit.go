@@ -108,6 +108,10 @@ func (f *finder) addChanges(old, next *state.State, changes []state.Change) {
 			f.addWildcardServices(next, c)
 		case intent.KindGenerator:
 			f.addGenerator(next, c)
+		case intent.KindDeadline:
+			for client := range next.ClientsUntil(cmp.Or(c.New, c.Old).DeadlineSpec().Until) {
+				f.addCalled(client.Service())
+			}
 		case intent.KindKeySet:
 			f.add(slices.Collect(next.ServicesWithKeySet(cmp.Or(c.New, c.Old).KeySetSpec().URI))...)
 		case intent.KindClient, intent.KindClientRule:

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"maps"
 	"slices"
 
 	security "istio.io/api/security/v1beta1"
@@ -67,9 +68,7 @@ func addAuthorizationPolicies(in *plan.ServerConfig, out output) {
 func addPodPolicy(pods plan.Pods, p *renderedPolicy, out output) {
 	p.spec.Selector = workloadSelector(pods.Labels)
 	config := out.addNamed(resource.AuthorizationPolicy, pods.Namespace, p.name, p.spec, p.origins...)
-	if p.isDryRun {
-		config.Annotations[resource.DryRunAnnotation] = "true"
-	}
+	p.annotate(config)
 }
 
 // A renderedPolicy is an AuthorizationPolicy that has no selector or targets yet.
@@ -78,41 +77,76 @@ type renderedPolicy struct {
 	spec     *security.AuthorizationPolicy
 	origins  []intent.Path
 	isDryRun bool
+	endings  []resource.Ending // describe the last rules of spec
+}
+
+func (p *renderedPolicy) annotate(config *resource.Config) {
+	if p.isDryRun {
+		config.Annotations[resource.DryRunAnnotation] = "true"
+	}
+	if len(p.endings) > 0 {
+		config.Annotations[v1.UntilAnnotation] = resource.FormatEndings(p.endings)
+	}
 }
 
 func renderPolicy(p *plan.Policy, trustDomain string) *renderedPolicy {
-	return &renderedPolicy{policyName(p), authorizationPolicy(p, trustDomain), append(slices.Clip(p.Origins), p.Owner), p.IsDryRun}
+	return &renderedPolicy{
+		name:     policyName(p),
+		spec:     authorizationPolicy(p, trustDomain),
+		origins:  append(slices.Clip(p.Origins), p.Owner),
+		isDryRun: p.IsDryRun,
+	}
 }
 
 // renderPolicies renders a service's policies. For each action in merged, the enforced policies become one policy that
 // is named after the service. Revoking a client therefore updates an object, and no tool has to delete one. See
 // docs/design/delivery.md.
 func renderPolicies(access plan.Access, trustDomain string, merged ...v1.Action) (all []*renderedPolicy) {
-	byAction := map[v1.Action]*renderedPolicy{}
-	for _, p := range access.Policies {
+	byAction := map[v1.Action][]*plan.Policy{}
+	for i := range access.Policies {
+		p := &access.Policies[i]
 		if p.IsDryRun || !slices.Contains(merged, p.Action) {
-			all = append(all, renderPolicy(&p, trustDomain))
-			continue
+			all = append(all, renderPolicy(p, trustDomain))
+		} else {
+			byAction[p.Action] = append(byAction[p.Action], p)
 		}
-		into := byAction[p.Action]
-		if into == nil {
-			into = renderPolicy(&plan.Policy{Kind: plan.DefaultPolicy, Owner: access.Service, Action: p.Action}, trustDomain)
-			all = append(all, into)
-			byAction[p.Action] = into
-		}
-		into.spec.Rules = append(into.spec.Rules, authorizationPolicy(&p, trustDomain).Rules...)
-		into.origins = append(append(into.origins, p.Owner), p.Origins...)
 	}
-
-	for _, p := range byAction {
-		switch rules := len(p.spec.Rules); {
-		case rules == 0: // server-side apply would keep another tool's rules, and Istio rejects a DENY policy without rules
-			p.spec.Rules = []*security.Rule{resource.RuleForNobody()}
-		case rules > check.MaxPolicyRules/2:
-			p.spec.Rules = combineRules(p.spec.Rules)
+	for _, action := range merged {
+		if parts := byAction[action]; len(parts) > 0 {
+			all = append(all, mergePolicies(access.Service, parts, trustDomain))
 		}
 	}
 	return all
+}
+
+// mergePolicies renders policies with the same action as one. The rules that end come last, in the order of their times, so an
+// agent that removes them is left with the policy that the hub generates after the end.
+func mergePolicies(service intent.Path, parts []*plan.Policy, trustDomain string) *renderedPolicy {
+	merged := renderPolicy(&plan.Policy{Kind: plan.DefaultPolicy, Owner: service, Action: parts[0].Action}, trustDomain)
+	byEnd := map[intent.Until][]*security.Rule{}
+	count := 0
+	for _, p := range parts {
+		if rules := authorizationPolicy(p, trustDomain).Rules; len(rules) > 0 {
+			byEnd[p.Until] = append(byEnd[p.Until], rules...)
+			count += len(rules)
+		}
+		merged.origins = append(append(merged.origins, p.Owner), p.Origins...)
+	}
+
+	if len(byEnd[""]) == 0 { // server-side apply would keep another tool's rules, and Istio rejects a DENY policy without rules
+		byEnd[""] = []*security.Rule{resource.RuleForNobody()}
+	}
+	for _, until := range slices.Sorted(maps.Keys(byEnd)) {
+		rules := byEnd[until]
+		if count > check.MaxPolicyRules/2 {
+			rules = combineRules(rules)
+		}
+		merged.spec.Rules = append(merged.spec.Rules, rules...)
+		if until != "" {
+			merged.endings = append(merged.endings, resource.Ending{Until: until, Rules: len(rules)})
+		}
+	}
+	return merged
 }
 
 // combineRules combines the rules that differ only in their principals, so that a service can have more clients than a

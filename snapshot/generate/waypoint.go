@@ -45,8 +45,8 @@ func addWaypointPolicies(s *plan.Service, out output) {
 		}
 		for _, p := range renderPolicies(access, out.cluster.TrustDomain, v1.Allow) {
 			p.spec.TargetRefs = waypointTargets(s)
-			out.addNamed(resource.AuthorizationPolicy, s.Namespace, naming.Copy(p.name, s.Path), p.spec,
-				append(p.origins, access.Service)...)
+			p.annotate(out.addNamed(resource.AuthorizationPolicy, s.Namespace, naming.Copy(p.name, s.Path), p.spec,
+				append(p.origins, access.Service)...))
 		}
 	}
 }

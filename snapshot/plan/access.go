@@ -27,6 +27,7 @@ type Policy struct {
 	Rules   []AccessRule
 	Origins []intent.Path // other intents that contribute to the policy
 	Ztunnel ZtunnelMode
+	Until   intent.Until // when a client's ALLOW policy ends
 
 	IsDryRun bool // proxies record the policy's result but do not enforce it
 }
@@ -163,7 +164,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 	hasPlaintextClient := topology.HasPlaintextClient(p.state, p.intent.Path)
 	for _, c := range p.clients {
 		callers := clientCallers(p, &c, out)
-		add := func(action v1.Action, scopes []Scope, origins []ClientRule) {
+		add := func(action v1.Action, scopes []Scope, origins []ClientRule, until intent.Until) {
 			scopes = restrictToOwnPorts(p, action, &c, scopes, out)
 			var rules []AccessRule
 			hasAddresses := callers.Addresses != nil && (action == v1.Deny || !p.isOutOfScope(&c))
@@ -182,6 +183,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 					Action:  action,
 					Rules:   rules,
 					Origins: clientRulePaths(origins),
+					Until:   until,
 				})
 			}
 		}
@@ -193,8 +195,8 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 			scopes = mergedScopes(p.spec, allow, out)
 			origins = allow
 		}
-		add(v1.Allow, scopes, origins)
-		add(v1.Deny, mergedScopes(p.spec, deny, out), deny)
+		add(v1.Allow, scopes, origins, c.Spec.Until)
+		add(v1.Deny, mergedScopes(p.spec, deny, out), deny, "")
 	}
 
 	if !hasAllow {

@@ -26,8 +26,7 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 		return openPolicies(p)
 	}
 
-	isNonHTTP := func(port outsidePort) bool { return !port.isHTTP }
-	if topology.ListsAddresses(p.state, p.intent) && slices.ContainsFunc(outsidePorts(p.state, p.intent), isNonHTTP) {
+	if topology.ListsAddresses(p.state, p.intent) && ChecksAddressesAtGateway(p.state, p.intent) {
 		out.problem(warning.AuditIncomplete, p.intent.Path,
 			"the addresses of callers outside the mesh are not audited on non-HTTP ports, because the pods can't see them: compare the clients' cidrs with the ingress gateway's access log")
 	}

@@ -28,7 +28,7 @@ type ClientRule struct {
 	Spec *v1.ClientRuleSpec
 }
 
-// NewClient returns the Client for the intent o, including its rules.
+// NewClient returns the Client for the intent o, including the rules that are in effect.
 func NewClient(st *state.State, o *intent.Object) Client {
 	c := Client{Path: o.Path, Spec: o.ClientSpec(), PodLabels: st.PodLabels(o)}
 	c.Namespaces = st.ClientNamespaces(o)
@@ -36,8 +36,11 @@ func NewClient(st *state.State, o *intent.Object) Client {
 	if c.ServiceAccount == "" {
 		c.ServiceAccount = serviceAccountOf(st, intent.ClientGroup(o), c.Spec.App)
 	}
+	hasEnded := topology.HasEnded(st, o)
 	for rule := range st.List(intent.KindClientRule, o.Path) {
-		c.ClientRules = append(c.ClientRules, ClientRule{rule.Path, rule.ClientRuleSpec()})
+		if spec := rule.ClientRuleSpec(); spec.Action == v1.Deny || !hasEnded {
+			c.ClientRules = append(c.ClientRules, ClientRule{rule.Path, spec})
+		}
 	}
 	return c
 }

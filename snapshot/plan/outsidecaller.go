@@ -75,6 +75,14 @@ func checksRemoteIP(st *state.State, svc *intent.Object) bool {
 		topology.RestrictsAddresses(st, svc)
 }
 
+// IsExposedByAny reports whether any intent for the same Kubernetes Service exposes one of the service's ports.
+func IsExposedByAny(st *state.State, svc *intent.Object) bool { return len(outsidePorts(st, svc)) > 0 }
+
+// ChecksAddressesAtGateway reports whether the service has an exposed port at which only a gateway can see the caller's address.
+func ChecksAddressesAtGateway(st *state.State, svc *intent.Object) bool {
+	return slices.ContainsFunc(outsidePorts(st, svc), func(port outsidePort) bool { return !port.isHTTP })
+}
+
 // guardListener makes the gateways restrict listener l when the pods can't check outside callers' addresses or
 // tokens. An HTTP listener then responds to every request with status 403, and a non-HTTP listener gets an
 // address filter. guardListener returns false if the gateways can't enforce the restriction, in which case the
@@ -312,6 +320,6 @@ func IsIngressClient(st *state.State, client *intent.Object) bool {
 		return false
 	}
 	svc := st.Get(client.Path.Service())
-	canUseIngress := topology.IsOutsideClient(st, client) && len(outsidePorts(st, svc)) > 0
+	canUseIngress := topology.IsOutsideClient(st, client) && IsExposedByAny(st, svc)
 	return canUseIngress && intent.MergeServiceSpecs(topology.IntentsOfService(st, svc)).EffectiveTLSMode() == v1.TLSIstioMutual
 }

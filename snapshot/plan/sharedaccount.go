@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 )
@@ -38,7 +39,7 @@ func SharedAccounts(st *state.State, svc *intent.Object) (shared []SharedAccount
 	for client := range st.List(intent.KindClient, svc.Path) {
 		if !topology.RestrictsClient(st, client) {
 			hasFullAccess[state.App{Group: intent.ClientGroup(client), Name: client.ClientSpec().App}] = true
-		} else if !topology.HasAllowClientRule(st, client.Path) {
+		} else if len(topology.RulesOfClient(st, client.Path, v1.Allow)) == 0 {
 			continue
 		}
 		clients = append(clients, client)

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"net"
-	"time"
 
 	"google.golang.org/grpc"
 
@@ -20,7 +19,7 @@ import (
 // newEnrollment creates the server that issues certificates to agents.
 func (n *Node) newEnrollment(context.Context) error {
 	n.enrollment = enrollment.New(enrollment.Config{
-		Store: n.store, Authorities: &n.authorities, Logger: n.componentLogger("enrollment"), Registerer: n.registry, Now: time.Now,
+		Store: n.store, Authorities: &n.authorities, Logger: n.componentLogger("enrollment"), Registerer: n.registry, Now: n.store.Now,
 		Authenticate: func(ctx context.Context) (intent.Path, error) { return n.xds.AuthenticateOwnAgent(ctx) },
 	})
 	return nil
@@ -28,7 +27,7 @@ func (n *Node) newEnrollment(context.Context) error {
 
 // serveAgents configures the xDS server to serve agents.
 func (n *Node) serveAgents(c *server.Config) {
-	c.Checkpoints = &checkpoint.Issuer{Store: n.store, Authorities: &n.authorities, Now: time.Now}
+	c.Checkpoints = &checkpoint.Issuer{Store: n.store, Authorities: &n.authorities, Now: n.store.Now}
 	c.Watchlist = new(health.Cache).Watchlist
 	c.AgentCA = n.agentCA
 	c.Degraded = n.store.Degraded

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/meshwright/meshwright/clusters/controllers/deadlines"
 	"github.com/meshwright/meshwright/clusters/controllers/draining"
 	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/intentapi/emco/contextupdate"
@@ -63,6 +64,8 @@ func (n *Node) runComponents(ctx context.Context) error {
 	n.runWhileLeader(ctx, "draining", draining.NewController(draining.Config{
 		Store: n.store, Delivery: n.delivery, Logger: n.componentLogger("draining"), Delay: acknowledgmentInterval,
 	}).Run)
+	ends := &deadlines.Controller{Store: n.store, Now: n.store.Now, Logger: n.componentLogger("deadlines")}
+	n.runWhileLeader(ctx, "deadlines", ends.Run)
 	n.run(ctx, "snapshot", n.snapshots.Run)
 	n.run(ctx, "xds", n.xds.Run)
 	n.run(ctx, "acknowledgments", n.recordAcknowledgments)

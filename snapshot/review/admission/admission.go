@@ -40,6 +40,9 @@ func Validate(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool)
 		return err
 	}
 
+	if err := validateEnds(d, units, canRead); err != nil {
+		return err
+	}
 	if err := validateAmbientPorts(d, paths, canRead); err != nil {
 		return err
 	}
