@@ -49,7 +49,7 @@ var soleImporters = map[string][]string{
 // purePackages and their subpackages must compute the same result from the same input on every node, regardless
 // of the environment. They must not import impurePackages.
 var (
-	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/topology", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/review/admission", "snapshot/review/lint", "clusters/health"}
+	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/topology", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/review/admission", "snapshot/review/lint", "snapshot/review/protection", "clusters/health"}
 	impurePackages = []string{"os", "math/rand", "math/rand/v2", "crypto/rand", "log", "log/slog", "net/http"}
 )
 

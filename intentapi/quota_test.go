@@ -79,6 +79,9 @@ func TestFullHistory(t *testing.T) {
 	diff(t, "the warnings of a bundle's revisions",
 		[]string{"earlier changes are no longer retained: the oldest available revision is " + (horizon + 1).String()},
 		headerWarnings(t, c.root.must(200, "GET", edge1URL+"/bundle/revisions", "")))
+	var periods response.CallerPeriods
+	parseInto(t, c.root.must(200, "GET", "/v2/caller-periods?service=service/ledger&from="+before, "").body, &periods)
+	diff(t, "the callers of a period", "The history doesn't reach back before revision "+horizon.String()+", so the answer starts there.", periods.Notes[0])
 	diff(t, "a diff", "the history does not go back to revision "+before+": "+start, c.root.rejection(410, "GET", "/v2/diff?from="+before, ""))
 
 	answer := c.root.quarantine()

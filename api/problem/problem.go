@@ -83,6 +83,9 @@ func Unavailable(retryAfter int, detail string, violations ...field.Violation) *
 	return p
 }
 
+// UnapprovedType is the type of the 403 problem for a write that may give access to a protected namespace.
+const UnapprovedType = "urn:meshwright:problem:unapproved"
+
 // UnconfirmedType is the type of the problem that [Unconfirmed] returns.
 const UnconfirmedType = "urn:meshwright:problem:unconfirmed"
 

@@ -186,6 +186,7 @@ const (
 const (
 	CauseNotAClient       Cause = "NotAClient"       // no intent declares the app as a client
 	CauseNoMatchingRule   Cause = "NoMatchingRule"   // none of the client's rules allows the call
+	CauseEnded            Cause = "Ended"            // the client's `until` has passed
 	CauseDenied           Cause = "Denied"           // a deny rule matches
 	CauseClosedNamespace  Cause = "ClosedNamespace"  // the namespace is closed, and no policy allows any call to the pods
 	CauseClientNotPlaced  Cause = "ClientNotPlaced"  // the app has no placement on the calling cluster

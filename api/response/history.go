@@ -27,6 +27,14 @@ type HistoryEntry struct {
 	Agent  []AgentEvent  `json:"agent,omitempty"` // what a change to the agent record or the join request at `path` did
 	// What the rollout at `path` did. An object's history includes the steps of the rollouts that delivered it.
 	Rollout *RolloutUpdate `json:"rollout,omitempty"`
+	// The access that the deadline at `path` has ended. A service's history includes the deadlines of its clients.
+	Ended *EndedAccess `json:"ended,omitempty"`
+}
+
+// EndedAccess lists the clients whose `until` has passed.
+type EndedAccess struct {
+	Until   time.Time     `json:"until"`
+	Clients []intent.Path `json:"clients"` // limited to those that the request covers, and that the caller may read
 }
 
 // FieldChange is one difference between two versions of an object.

@@ -29,6 +29,7 @@ type Preview struct {
 	Running []string     `json:"running,omitempty"` // the other rollouts that are still delivering some of this write's objects
 
 	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // the effects that cause the write to be rejected unless it is sent with confirm=true
+	NeedsApproval     []string `json:"needsApproval,omitempty"`     // why the write is rejected unless an approver of a protected namespace sends it
 
 	// Whether the caller may not read all projects. The preview then covers only what the caller may see, and the calls of
 	// the caller's apps to other projects' services have no details.

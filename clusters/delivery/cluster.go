@@ -82,7 +82,7 @@ func (o *Observer) Cluster(
 	failing, tolerated := splitByLevel(problems)
 	out.Problems = readableProblems(failing, canReadOne)
 	general := withoutProblems(lint.UnitWarnings(st, snap.Units()...), problems)
-	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), e.streamWarnings(), tolerated, general,
+	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), e.streamWarnings(), endWarnings(st, cluster), tolerated, general,
 		o.describeRoutesAwaiting(ctx, st, cluster)), canReadOne)
 	return out
 }

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"maps"
 	"net/url"
 	"strconv"
 
@@ -35,6 +36,14 @@ func (c *Client) Why(ctx context.Context, q Question) (explanation response.Expl
 func (c *Client) Callers(ctx context.Context, q Question) (callers response.Callers, err error) {
 	err = c.Get(ctx, "/v2/callers", q.query(), &callers)
 	return callers, err
+}
+
+// CallerPeriods is like [Client.Callers] for the period between two moments, which are revisions or times. to may be "" for now.
+func (c *Client) CallerPeriods(ctx context.Context, q Question, from, to string) (periods response.CallerPeriods, err error) {
+	query := q.query()
+	maps.Copy(query, newQuery(map[string]string{"from": from, "to": to}))
+	err = c.Get(ctx, "/v2/caller-periods", query, &periods)
+	return periods, err
 }
 
 // AppCalls lists the calls of the app q.Client on q.Cluster. It ignores the other fields of q.

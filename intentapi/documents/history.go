@@ -26,12 +26,7 @@ func getHistory(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	p = p.Document()
-	exists := r.State.Get(p) != nil
-	for range r.State.HistoryMatching(func(other intent.Path) bool { return other.IsWithin(p) }) {
-		exists = true
-		break
-	}
-	if !exists {
+	if !r.HasExisted(p) {
 		return nil, r.NotFound(handler.ReferenceTo(p), response.WithDeleted)
 	}
 	return r.historyPage(p)
@@ -54,10 +49,13 @@ type historyQuery struct {
 	author      string
 	hasAuthor   bool
 	omitObjects bool
+
+	past *state.State // the State of the last deadline that was described
 }
 
 func (r *request) historyQuery(top intent.Path) (q historyQuery, err error) {
 	q.top = top
+	q.past = r.State
 	q.cascade = true
 	q.author, q.hasAuthor = r.Gin.GetQuery("by")
 	if r.Gin.Query("cascade") != "" {
@@ -101,7 +99,10 @@ func (r *request) historyPage(top intent.Path) (*rest.Response, error) {
 	resp := &rest.Response{Status: http.StatusOK}
 	var page []response.HistoryEntry
 	last := ""
-	for e, after := range r.State.HistoryMatching(func(p intent.Path) bool { return q.covers(p) || p.Kind() == intent.KindRollout }) {
+	mayBeShown := func(p intent.Path) bool {
+		return q.covers(p) || p.Kind() == intent.KindRollout || p.Kind() == intent.KindDeadline
+	}
+	for e, after := range r.State.HistoryMatching(mayBeShown) {
 		if e.Revision <= q.since {
 			break
 		}
@@ -135,6 +136,10 @@ func (r *request) describeEntry(q *historyQuery, e *state.HistoryEntry, after *i
 	if e.Path.Kind() == intent.KindRollout {
 		return r.describeRolloutEntry(q, entry, e.Before, after)
 	}
+	if e.Path.Kind() == intent.KindDeadline {
+		entry.Ended = r.endedAccess(q, e.Revision, after)
+		return entry, entry.Ended != nil
+	}
 	if !r.CanRead(e.Path) {
 		return entry, false
 	}
@@ -158,6 +163,22 @@ func (r *request) describeEntry(q *historyQuery, e *state.HistoryEntry, after *i
 		entry.Before, entry.After = versionBody(e.Before), versionBody(after)
 	}
 	return entry, true
+}
+
+// endedAccess returns the requested clients that a deadline ended at revision, or nil if there are none. deadline may be nil.
+func (r *request) endedAccess(q *historyQuery, revision intent.Revision, deadline *intent.Object) *response.EndedAccess {
+	if deadline == nil { // the hub has dropped a time that no client names
+		return nil
+	}
+	until := deadline.DeadlineSpec().Until
+	q.past, _ = q.past.AsOf(revision)
+	clients := slices.DeleteFunc(slices.Collect(q.past.ClientsUntil(until)), func(p intent.Path) bool {
+		return !q.covers(p) || !r.CanRead(p)
+	})
+	if len(clients) == 0 {
+		return nil
+	}
+	return &response.EndedAccess{Until: until.Time(), Clients: clients}
 }
 
 // listAgentEvents returns what a change to an agent record did. before and after may be nil.

@@ -180,10 +180,15 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	}
 	if !intent.RestrictsCallers(b.State.Get(o.Path.Service())) {
 		calls[v1.Allow] = []string{"all calls (the service allows any caller)"}
+	} else if topology.HasEnded(b.State, o) {
+		calls[v1.Allow] = []string{"no calls (ended at " + string(spec.Until) + ")"}
 	} else if !topology.RestrictsClient(b.State, o) {
 		calls[v1.Allow] = []string{"all calls"}
 	} else if len(calls[v1.Allow]) == 0 {
 		calls[v1.Allow] = []string{"no calls"}
+	}
+	if spec.Until != "" && !topology.HasEnded(b.State, o) {
+		calls[v1.Allow] = []string{strings.Join(calls[v1.Allow], ", ") + " (until " + string(spec.Until) + ")"}
 	}
 	var clusters []string
 	app := spec.App

@@ -156,6 +156,9 @@ AgentStatus:
     onlyRelays:
       type: boolean
       description: Whether the agent only relays xDS, because it has no permissions to apply objects in the cluster's API server.
+    endsAccess:
+      type: boolean
+      description: Whether the agent ends a client's access at its `until` by itself, also while it is offline.
     dataPlane:
       type: string
       enum:
@@ -717,6 +720,83 @@ CallerAccess:
     - verdict
     - message
   description: CallerAccess is the outcome of one app's calls from a set of clusters to one port.
+CallerPeriod:
+  properties:
+    client:
+      type: string
+      description: The app, as project/group/app, or * for apps in other namespaces. Omitted if `message` describes other callers, such as those outside the mesh.
+    identity:
+      type: string
+      description: The app's namespace and service account.
+    clusters:
+      items:
+        type: string
+      type: array
+      description: The app's clusters, or the name of an entry in `clusterGroups`.
+    port:
+      type: integer
+      description: The called port.
+    verdict:
+      $ref: '#/components/schemas/Verdict'
+    cause:
+      $ref: '#/components/schemas/Cause'
+      description: Omitted for a hop that only forwards the call.
+    message:
+      type: string
+      description: A human-readable explanation.
+    decidedBy:
+      type: string
+      description: The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.
+    fix:
+      type: string
+      description: A suggested command or edit, in complete sentences.
+    gained:
+      $ref: '#/components/schemas/Moment'
+      description: When the access began; omitted if it existed at `from`.
+    lost:
+      $ref: '#/components/schemas/Moment'
+      description: When the access ended or changed; omitted if it still existed at `to`.
+  additionalProperties: false
+  type: object
+  required:
+    - verdict
+    - message
+  description: CallerPeriod is a time during which an app had the same access from some clusters.
+CallerPeriods:
+  properties:
+    service:
+      type: string
+    from:
+      $ref: '#/components/schemas/Moment'
+      description: The first and the last revision that the answer covers, and when they were written. `from` is later than requested if `truncated` is true.
+    to:
+      $ref: '#/components/schemas/Moment'
+    truncated:
+      type: boolean
+      description: Whether the answer omits the start of the period, because the history doesn't reach back, or has too many changes. A note says which.
+    periods:
+      items:
+        $ref: '#/components/schemas/CallerPeriod'
+      type: array
+      description: Ordered by client, port and time.
+    clusterGroups:
+      items:
+        $ref: '#/components/schemas/ClusterGroup'
+      type: array
+    notes:
+      items:
+        type: string
+      type: array
+      description: What the answer is based on.
+  additionalProperties: false
+  type: object
+  required:
+    - service
+    - from
+    - to
+    - periods
+    - notes
+  description: CallerPeriods lists who could call a service between two moments, according to the intents.
 CallerRole:
   properties:
     role:
@@ -771,6 +851,7 @@ Cause:
     - Audit
     - NotAClient
     - NoMatchingRule
+    - Ended
     - Denied
     - ClosedNamespace
     - ClientNotPlaced
@@ -834,6 +915,8 @@ Cause:
     - `NotAClient`: no intent declares the app as a client.
 
     - `NoMatchingRule`: none of the client's rules allows the call.
+
+    - `Ended`: the client's `until` has passed.
 
     - `Denied`: a deny rule matches.
 
@@ -1559,6 +1642,22 @@ Effect:
     Effect is the outcome of one operation for its object.
 
     - `unchanged`: a PUT that changed nothing.
+EndedAccess:
+  properties:
+    until:
+      type: string
+      format: date-time
+    clients:
+      items:
+        type: string
+      type: array
+      description: Limited to those that the request covers, and that the caller may read.
+  additionalProperties: false
+  type: object
+  required:
+    - until
+    - clients
+  description: EndedAccess lists the clients whose `until` has passed.
 Event:
   properties:
     revision:
@@ -2352,6 +2451,9 @@ HistoryEntry:
     rollout:
       $ref: '#/components/schemas/RolloutUpdate'
       description: What the rollout at `path` did. An object's history includes the steps of the rollouts that delivered it.
+    ended:
+      $ref: '#/components/schemas/EndedAccess'
+      description: The access that the deadline at `path` has ended. A service's history includes the deadlines of its clients.
   additionalProperties: false
   type: object
   required:
@@ -2818,6 +2920,19 @@ MeshCA:
     - expiresAt
     - roots
   description: MeshCA describes the CA that the hub uses to issue the clusters' mesh CAs.
+Moment:
+  properties:
+    revision:
+      type: integer
+    at:
+      type: string
+      format: date-time
+      description: Omitted for the empty store before the first write.
+  additionalProperties: false
+  type: object
+  required:
+    - revision
+  description: Moment is a revision of the store, and its time.
 NodeKind:
   type: string
   enum:
@@ -3174,6 +3289,11 @@ Preview:
         type: string
       type: array
       description: The effects that cause the write to be rejected unless it is sent with confirm=true.
+    needsApproval:
+      items:
+        type: string
+      type: array
+      description: Why the write is rejected unless an approver of a protected namespace sends it.
     filtered:
       type: boolean
       description: Whether the caller may not read all projects. The preview then covers only what the caller may see, and the calls of the caller's apps to other projects' services have no details.

@@ -31,6 +31,7 @@ var responseBodies = []any{
 	response.BundleReport{},
 	response.BundleRevision{},
 	response.Caller{},
+	response.CallerPeriods{},
 	response.Callers{},
 	response.ClusterStatus{},
 	response.Diagnosis{},

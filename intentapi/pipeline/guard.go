@@ -25,8 +25,9 @@ type Consent struct {
 }
 
 // guardLosses rejects a write that removes authorization policies or routes from a cluster, breaks declared calls,
-// cuts off a connected istiod or an agent, edits many cluster records, empties an apply set, overrules a change from outside its
-// apply set, introduces a fault, or restores a backup over newer objects, unless its author has confirmed that. It never examines a quarantine.
+// cuts off a connected istiod or an agent, ends a namespace's protection, edits many cluster records, empties an apply set,
+// overrules a change from outside its apply set, introduces a fault, or restores a backup over newer objects, unless its author
+// has confirmed that. It never examines a quarantine.
 func guardLosses(ctx context.Context, w *write) error {
 	isGuarded := w.command.Kind == rules.Transact ||
 		w.command.Kind == rules.Restore ||
@@ -49,8 +50,10 @@ func guardLosses(ctx context.Context, w *write) error {
 		losses = append(undoneWrites(w.diff, w.command.Backup), report.Effects...)
 	}
 
-	switch {
+	switch ended := w.endedProtections(nil).Effects; {
 	case len(losses) == 0:
+	case w.Consent.IsImplied && len(ended) > 0:
+		return intent.Errorf(intent.Conflict, "%s: first remove protectedNamespaces and approvers from it, and confirm that", ended[0])
 	case w.Consent.IsImplied:
 		for _, effect := range report.Effects {
 			w.warnings = append(w.warnings, warning.New(warning.DestructiveChange, "", effect))
@@ -79,6 +82,11 @@ func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report 
 			report.Summary = "this change would disconnect a cluster"
 		}
 		addLosses(&report, cutOff)
+		ended := w.endedProtections(consent.ToObjects)
+		if len(report.Effects) == 0 && len(ended.Effects) > 0 {
+			report.Summary = "this change would end the protection of a namespace"
+		}
+		addLosses(&report, ended)
 		if w.EmptiesSet {
 			addLosses(&report, w.emptiedSet(consent.ToObjects))
 			report.Objects = outermost(report.Objects)

@@ -26,9 +26,11 @@ var stages = []func(context.Context, *write) error{
 	checkObjectGrants,
 	checkRolloutGrants,
 	checkClosedNamespaces,
+	checkProtection,
 
 	// Decide how the change is delivered, and whether the author must confirm it.
 	planRollout,
+	checkProtectedRollout,
 	checkHeldStates,
 	applyConfirmations,
 	guardLosses,

@@ -93,11 +93,12 @@ type Options struct {
 // Result describes a committed write, or a dry run.
 type Result struct {
 	rules.Result
-	Command  rules.Command // with the operations and the rollout plan that the stages have added
-	Diff     *diff.Diff    // the effect of the write once all clusters have received it
-	Losses   []string      // the losses that would require confirmation, for a dry run
-	Running  []string      // the other rollouts that are still delivering objects of the write
-	Warnings []warning.Warning
+	Command   rules.Command // with the operations and the rollout plan that the stages have added
+	Diff      *diff.Diff    // the effect of the write once all clusters have received it
+	Losses    []string      // the losses that would require confirmation, for a dry run
+	Approvals []string      // why the write would need an approver, for a dry run
+	Running   []string      // the other rollouts that are still delivering objects of the write
+	Warnings  []warning.Warning
 }
 
 // A write is one attempt to admit a command. The stages fill its fields from top to bottom.
@@ -110,6 +111,7 @@ type write struct {
 	command      rules.Command
 	decision     *rules.Decision
 	diff         *diff.Diff
+	approvals    []string
 	changeID     string // set if the write has Confirmations
 	isLargeBatch bool   // see [write.addLargeBatch]
 	hasFaults    bool   // see [write.newFaults]
@@ -185,7 +187,8 @@ func (w *write) isValidated() bool {
 }
 
 func (w *write) result(applied state.Result) *Result {
-	r := &Result{Result: w.decision.Result, Command: w.command, Diff: w.diff, Losses: w.losses, Running: w.runningRollouts()}
+	r := &Result{Result: w.decision.Result, Command: w.command, Diff: w.diff, Losses: w.losses, Approvals: w.approvals}
+	r.Running = w.runningRollouts()
 	if !w.DryRun {
 		r.Result = w.decision.Committed(applied)
 	}

@@ -9,7 +9,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -220,15 +219,8 @@ func formatCommandLine(cmd *cobra.Command) string {
 		}
 		words = append(words, "--"+f.Name+"="+value)
 	})
-	for i, word := range words {
-		if !plainWord.MatchString(word) {
-			words[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
-	}
-	return cmd.CommandPath() + " " + strings.Join(words, " ")
+	return cmd.CommandPath() + " " + cli.JoinShellWords(words)
 }
-
-var plainWord = regexp.MustCompile(`^[\w@=:,./-]+$`)
 
 // changeAddress adds address to the certificates, and replaces the address in the values.
 func (i *initializer) changeAddress(cmd *cobra.Command, dir string, files keyDir, address hubAddress) error {

@@ -25,13 +25,13 @@ func IsDelivered(kind intent.Kind) bool {
 }
 
 // PrintResult prints the result of a write: the preview for a dry run, and otherwise the changed objects and the rollouts
-// that deliver the changes. After it has printed a preview, it returns an error if the write would need confirmation.
+// that deliver the changes. After it has printed a preview, it returns an error if the write would be rejected.
 func PrintResult(cmd *cobra.Command, f Format, result client.WriteResult) error {
 	if result.Preview != nil {
 		if err := PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview); err != nil {
 			return err
 		}
-		return UnconfirmedError(result.Preview.NeedsConfirmation)
+		return RejectionOf(result.Preview)
 	}
 	changes := []Change{}
 	if result.Rollout != "" {

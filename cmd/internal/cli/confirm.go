@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+
+	"github.com/meshwright/meshwright/api/response"
 )
 
 // AddConfirmFlag adds the --confirm flag to a command that writes to the store.
@@ -31,21 +33,32 @@ func (v *consentValue) Set(value string) error {
 	return nil
 }
 
-// UnconfirmedError returns the error for a dry run that has found losses, or nil if there are none. The hub responds
-// to such a dry run with the plan, but it would reject the write, so the command must have the write's exit code.
-func UnconfirmedError(losses []string) error {
-	if len(losses) == 0 {
-		return nil
+// RejectionOf returns the error for a dry run whose write would lack an approval or a confirmation, or nil. The hub responds to such
+// a dry run with its plan, so the command must have the write's exit code.
+func RejectionOf(p *response.Preview) error {
+	switch {
+	case len(p.NeedsApproval) > 0:
+		return errors.New("the hub would reject this change, because it may give access to a protected namespace: an approver must apply it")
+	case len(p.NeedsConfirmation) > 0:
+		return errors.New("the hub would reject this change, because it needs confirmation: correct the change, or confirm it")
 	}
-	return errors.New("the hub would reject this change, because it needs confirmation: correct the change, or confirm it")
+	return nil
+}
+
+// PrintNeeds prints why a previewed write needs an approver, and what must be confirmed.
+func PrintNeeds(w io.Writer, p *response.Preview) {
+	printReasons(w, "needs an approver", p.NeedsApproval)
+	PrintLosses(w, p.NeedsConfirmation)
 }
 
 // PrintLosses prints the effects of a write that require --confirm, if there are any.
-func PrintLosses(w io.Writer, losses []string) {
-	if len(losses) > 0 {
-		fmt.Fprintln(w, "needs --confirm")
+func PrintLosses(w io.Writer, losses []string) { printReasons(w, "needs --confirm", losses) }
+
+func printReasons(w io.Writer, heading string, reasons []string) {
+	if len(reasons) > 0 {
+		fmt.Fprintln(w, heading)
 	}
-	for _, loss := range losses {
-		fmt.Fprintf(w, "  ! %s\n", loss)
+	for _, reason := range reasons {
+		fmt.Fprintf(w, "  ! %s\n", reason)
 	}
 }

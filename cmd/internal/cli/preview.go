@@ -51,7 +51,7 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 		PrintGroupHint(out, p.ClusterGroups)
 	}
 	fmt.Fprintln(out, CountChanges(p))
-	PrintLosses(out, p.NeedsConfirmation)
+	PrintNeeds(out, p)
 	return nil
 }
 

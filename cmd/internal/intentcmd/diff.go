@@ -46,7 +46,7 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 			} else if err == nil { // standard output is a patch
 				cli.PrintRunning(cmd.ErrOrStderr(), result.Preview)
 				cli.PrintWarnings(cmd.ErrOrStderr(), result.Preview.Warnings)
-				cli.PrintLosses(cmd.ErrOrStderr(), result.Preview.NeedsConfirmation)
+				cli.PrintNeeds(cmd.ErrOrStderr(), result.Preview)
 				err = printPatch(cmd.OutOrStdout(), "stored", "given", result.Preview.Documents)
 			}
 			if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -118,6 +119,11 @@ func describeChange(e *response.HistoryEntry, width int) string {
 	}
 	for _, c := range e.Fields {
 		fields = append(fields, describeField(c))
+	}
+	if e.Ended != nil {
+		for _, client := range e.Ended.Clients {
+			fields = append(fields, "ended the access of "+client.Name()+" to "+document.FullName(client.Service()))
+		}
 	}
 	for shown := len(fields); shown > 0; shown-- {
 		text, rest := strings.Join(fields[:shown], ", "), ""

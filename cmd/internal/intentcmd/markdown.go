@@ -43,11 +43,13 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 		_, _ = io.WriteString(w, formatPlan("**The dry run failed, so no plan is available.**", rejection)) // the failure matters more
 		return failure
 	}
+	approvals := &planSection{title: "Needs an approver"}
 	losses := &planSection{title: "Needs confirmation"}
 	warnings := &planSection{title: "Warnings"}
 	calls := &planSection{title: "Calls", language: "diff"}
 	waves := &planSection{title: "Waves", isFolded: true}
 	documents := &planSection{title: "Documents", language: "diff", ownRoom: maxDocumentBytes}
+	addLines(&approvals.text, p.NeedsApproval)
 	addLines(&losses.text, p.NeedsConfirmation)
 	addLines(&warnings.text, warning.Strings(p.Warnings))
 	cli.PrintSteps(&waves.text, p)
@@ -62,7 +64,7 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 	if isSummary {
 		calls.text.WriteString("This is a summary. To see each call, run `meshwright apply --dry-run -o wide`.\n")
 	}
-	_, err = io.WriteString(w, formatPlan(summarizePlan(p), losses, warnings, documents, calls, waves))
+	_, err = io.WriteString(w, formatPlan(summarizePlan(p), approvals, losses, warnings, documents, calls, waves))
 	return err
 }
 
@@ -88,6 +90,9 @@ func summarizePlan(p *response.Preview) string {
 	}
 	if n := len(p.Warnings); n > 0 {
 		summary += " The plan has " + cli.Count(n, "warning") + "."
+	}
+	if len(p.NeedsApproval) > 0 {
+		summary += " **An approver must apply this change before it is merged.**"
 	}
 	if len(p.NeedsConfirmation) > 0 {
 		summary += " **Some effects require confirmation.**"

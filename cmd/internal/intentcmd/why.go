@@ -43,6 +43,7 @@ shows the verdict and the cause at each hop, but hides the service's rules and i
 
 With --at MOMENT, the answer is based on the configuration that each cluster was assigned at that moment, including the
 rollouts that had reached it. Whether the cluster had acknowledged that configuration is not recorded.
+With --callers and --from MOMENT, the table lists when each caller gained and lost its access, until --to MOMENT or now.
 ` + cli.MomentHelp + `
 
 Exit codes, in addition to the common ones:
@@ -55,6 +56,7 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 	resolver := cli.NewResolver(conn, response.DeletedAsLastResort)
 	var q client.Question
 	var listsCallers bool
+	var from, to string
 	cmd := &cobra.Command{
 		Use:   "why CLIENT [SERVICE [METHOD PATH]]",
 		Short: "Explain whether a call is allowed, and why",
@@ -64,10 +66,13 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			"  meshwright why frontend http://catalog.shop:8080/items/7 DELETE\n" +
 			"  meshwright why frontend api.example.com:443\n" +
 			"  meshwright why --callers catalog\n" +
-			"  meshwright why --callers catalog --at 1",
-		Args: func(_ *cobra.Command, args []string) error {
+			"  meshwright why --callers catalog --at 1\n" +
+			"  meshwright why --callers catalog --from 30d",
+		Args: func(cmd *cobra.Command, args []string) error {
 			lacksPath := len(args) == 3 && !strings.Contains(args[1], "://") // a URL contains the path
 			switch {
+			case from+to != "" && (from == "" || !listsCallers || cmd.Flags().Changed("at")):
+				return errors.New("a period needs --callers and --from, and no --at: `meshwright why --callers catalog --from 30d --to 7d`")
 			case listsCallers && len(args) != 1:
 				return errors.New("with --callers, specify only the service")
 			case !listsCallers && len(args) == 1 && q.Port != 0:
@@ -108,6 +113,13 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			if err := resolveQuestion(cmd.Context(), c, resolver, &q); err != nil {
 				return err
 			}
+			if from != "" {
+				periods, err := c.CallerPeriods(cmd.Context(), q, from, to)
+				if err != nil {
+					return err
+				}
+				return cli.PrintValue(cmd.OutOrStdout(), format, periods, func(w io.Writer) { writePeriods(w, &periods) })
+			}
 			if listsCallers {
 				callers, err := c.Callers(cmd.Context(), q)
 				if err != nil {
@@ -142,6 +154,8 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 		"The `cluster` that the client calls from. With a service, it defaults to all of the client's clusters.")
 	cmd.Flags().IntVar(&q.Port, "port", 0, "The `port` of the service. Defaults to its main port.")
 	cmd.Flags().BoolVar(&listsCallers, "callers", false, "List who may call the service.")
+	cmd.Flags().StringVar(&from, "from", "", "With --callers, the `moment` (revision or time) at which the period starts.")
+	cmd.Flags().StringVar(&to, "to", "", "With --from, the `moment` (revision or time) at which the period ends. Defaults to now.")
 	conn.AddAtFlag(cmd)
 	cli.AddOutputFlag(cmd, &format, "The output format.")
 	// This fails only if the flag does not exist.
@@ -379,12 +393,8 @@ func mergeCallers(rows []response.CallerAccess) (merged []response.CallerAccess)
 func writeCallers(w io.Writer, callers *response.Callers) {
 	cli.WriteRow(w, "CLIENT", "IDENTITY", "CLUSTERS", "PORT", "VERDICT", "DETAIL")
 	for _, c := range mergeCallers(callers.Callers) {
-		name := c.Client
-		if name == response.AnyClient {
-			name = "any other app"
-		}
 		verdict, detail := describeOutcome(&c.Outcome, c.Pending)
-		cli.WriteRow(w, name, c.Identity, cli.DescribeClusters(callers.ClusterGroups, c.Clusters), c.Port, verdict, detail)
+		cli.WriteRow(w, callerName(c.Client), c.Identity, cli.DescribeClusters(callers.ClusterGroups, c.Clusters), c.Port, verdict, detail)
 	}
 	writeNotes(w, callers.Notes)
 }

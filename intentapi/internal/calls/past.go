@@ -5,8 +5,11 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
+
+const offlineNote = "The hub keeps no history of acknowledgments or health. A cluster that was offline may still have used an older configuration."
 
 // pastNotes returns the sentences that say what an answer about past calls is based on, or nil if the request is about
 // the present.
@@ -21,7 +24,7 @@ func (r *request) pastNotes() []string {
 	notes := []string{
 		fmt.Sprintf("This answer is based on the configuration that each cluster was assigned at revision %s%s.",
 			r.State.Revision(), written),
-		"The hub keeps no history of acknowledgments or health. A cluster that was offline may still have used an older configuration.",
+		offlineNote,
 	}
 	if _, err := time.Parse(time.DateOnly, r.Gin.Query("at")); err == nil {
 		notes = append(notes, "A date means the start of that day in UTC. Run `meshwright history` to see the changes during the day.")
@@ -29,10 +32,10 @@ func (r *request) pastNotes() []string {
 	return notes
 }
 
-// pastQueryContext returns the sources for explaining calls at an earlier revision.
-func (r *request) pastQueryContext() traffic.QueryContext {
+// pastQueryContext returns the sources for explaining the calls in st, which is from the history.
+func (r *request) pastQueryContext(st *state.State) traffic.QueryContext {
 	explainUnknown := func(cluster intent.Path, revision intent.Revision) string {
-		if record := r.State.Get(cluster); record != nil && record.IsShutOut() {
+		if record := st.Get(cluster); record != nil && record.IsShutOut() {
 			return "it was " + record.ShutOutReason() + ", and kept an older configuration"
 		} else if r.Present.LastGap(cluster) > revision {
 			return "its objects from external generators have changed since then, and have no history"
@@ -40,13 +43,13 @@ func (r *request) pastQueryContext() traffic.QueryContext {
 		return ""
 	}
 	return traffic.QueryContext{
-		State: r.State, IsPast: true, CanSee: r.CanSee, ExplainUnknown: explainUnknown,
+		State: st, IsPast: true, CanSee: r.CanSee, ExplainUnknown: explainUnknown,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
 			assigned := make(map[intent.Path]traffic.Confirmation, len(clusters))
 			for _, cluster := range clusters {
 				assigned[cluster] = traffic.Confirmation{
-					Revision: r.State.Revision(),
-					IsAbsent: explainUnknown(cluster, r.State.Revision()) != "",
+					Revision: st.Revision(),
+					IsAbsent: explainUnknown(cluster, st.Revision()) != "",
 				}
 			}
 			return assigned

@@ -27,10 +27,11 @@ func (s *Service) bind(handle func(*request) (*rest.Response, error)) handler.Fu
 // Routes returns the routes of s.
 func (s *Service) Routes() handler.Routes {
 	return handler.Routes{
-		{Method: "GET", Template: "/v2/traffic"}:       handler.Compressed(handler.AtMoment(s.bind(getTraffic))),
-		{Method: "GET", Template: "/v2/why"}:           handler.AtMoment(s.bind(getExplanation)),
-		{Method: "GET", Template: "/v2/callers"}:       handler.Compressed(handler.AtMoment(s.bind(getCallers))),
-		{Method: "GET", Template: "/v2/calls"}:         handler.Compressed(handler.AtMoment(s.bind(getAppCalls))),
-		{Method: "GET", Template: "/v2/audited-calls"}: handler.Compressed(s.bind(getAuditedCalls)),
+		{Method: "GET", Template: "/v2/traffic"}:        handler.Compressed(handler.AtMoment(s.bind(getTraffic))),
+		{Method: "GET", Template: "/v2/why"}:            handler.AtMoment(s.bind(getExplanation)),
+		{Method: "GET", Template: "/v2/callers"}:        handler.Compressed(handler.AtMoment(s.bind(getCallers))),
+		{Method: "GET", Template: "/v2/caller-periods"}: handler.Compressed(s.bind(getCallerPeriods)),
+		{Method: "GET", Template: "/v2/calls"}:          handler.Compressed(handler.AtMoment(s.bind(getAppCalls))),
+		{Method: "GET", Template: "/v2/audited-calls"}:  handler.Compressed(s.bind(getAuditedCalls)),
 	}
 }

@@ -72,13 +72,16 @@ func getCallers(r *request) (*rest.Response, error) {
 	in, _ := r.queryContext()
 	callers, err := traffic.ListCallers(r.Context, in, q)
 	if errors.Is(err, traffic.ErrTooLarge) {
-		return nil, problem.New(http.StatusUnprocessableEntity,
-			"the service has too many callers to list; specify a client, a cluster and a port")
+		return nil, tooManyCallers()
 	} else if err != nil {
 		return nil, err
 	}
 	callers.Notes = append(callers.Notes, r.pastNotes()...)
 	return &rest.Response{Status: http.StatusOK, Body: callers}, nil
+}
+
+func tooManyCallers() error {
+	return problem.New(http.StatusUnprocessableEntity, "the service has too many callers to list; specify a client, a cluster and a port")
 }
 
 // serviceQuestion reads the service, the port and the callers' cluster from the query. If the service is a
@@ -151,11 +154,12 @@ func parseAddress(address string, q *traffic.Question) bool {
 // The past has no facts, and therefore no examiner.
 func (r *request) queryContext() (traffic.QueryContext, *health.CallExaminer) {
 	if r.Present != nil {
-		return r.pastQueryContext(), nil
+		return r.pastQueryContext(r.State), nil
 	}
 	examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
 	return traffic.QueryContext{
-		State: r.State, CanSee: r.CanSee, Examine: examiner.Examine, FactKeys: examiner.Keys, Policies: examiner.Policies,
+		State: r.State, Now: r.Now(), CanSee: r.CanSee,
+		Examine: examiner.Examine, FactKeys: examiner.Keys, Policies: examiner.Policies,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
 			return r.Delivery.Confirmations(r.Context, r.State, clusters...)
 		},

@@ -46,20 +46,43 @@ func (r *Request) EarlierState(cluster intent.Path, revision intent.Revision) (*
 // StateAt returns the State at moment, which is a revision or a time that [parseTime] accepts. place is the request
 // field that contains moment, for error messages.
 func (r *Request) StateAt(cluster intent.Path, moment, place string) (*state.State, error) {
+	revision, err := r.RevisionAt(moment, place)
+	if err != nil {
+		return nil, err
+	}
+	if at, isTime := parseTime(moment, r.Now()); isTime && revision == 0 && moment != "0" {
+		return nil, problem.New(http.StatusGone, fmt.Sprintf("the history does not go back to %s: %s",
+			at.UTC().Format(time.RFC3339), DescribeHistoryStart(r.State)))
+	}
+	return r.EarlierState(cluster, revision)
+}
+
+// RevisionAt is like [Request.StateAt], but returns only the revision. It returns 0 for a time before the retained history.
+func (r *Request) RevisionAt(moment, place string) (intent.Revision, error) {
 	if revision, err := strconv.ParseUint(moment, 10, 64); err == nil {
-		return r.EarlierState(cluster, intent.Revision(revision))
+		return intent.Revision(revision), nil
 	}
 	at, ok := parseTime(moment, r.Now())
 	if !ok {
-		return nil, problem.Malformed(field.Violation{Field: place, Message: "must be a revision, a date such as 2026-03-01, a time such as 2026-03-01T14:00:00Z, or a duration such as 36h or 7d"})
+		return 0, problem.Malformed(field.Violation{Field: place, Message: "must be a revision, a date such as 2026-03-01, a time such as 2026-03-01T14:00:00Z, or a duration such as 36h or 7d"})
 	}
 	for e := range r.State.History() {
 		if !e.At.After(at) {
-			return r.EarlierState(cluster, e.Revision)
+			return e.Revision, nil
 		}
 	}
-	return nil, problem.New(http.StatusGone, fmt.Sprintf("the history does not go back to %s: %s",
-		at.UTC().Format(time.RFC3339), DescribeHistoryStart(r.State)))
+	return 0, nil
+}
+
+// HasExisted reports whether the object at p exists, or the history has a change within it.
+func (r *Request) HasExisted(p intent.Path) bool {
+	if r.State.Get(p) != nil {
+		return true
+	}
+	for range r.State.HistoryMatching(func(other intent.Path) bool { return other.IsWithin(p) }) {
+		return true
+	}
+	return false
 }
 
 // parseTime parses a date, a time, or a duration before now. A date means the start of that day, and the default time

@@ -60,6 +60,7 @@ func (r *Request) previewWrite(result *pipeline.Result) (*response.Preview, erro
 	}
 	preview.Revision = min(preview.Revision, r.Store.State().Revision()) // the plan may assume that rollouts have ended
 	preview.NeedsConfirmation = result.Losses
+	preview.NeedsApproval = result.Approvals
 	if plan := result.Command.Rollout; plan != nil && len(plan.Steps) > 0 {
 		preview.Steps, _ = groupSteps(d.Old, plan.Steps, nil, &preview.ClusterGroups)
 	}

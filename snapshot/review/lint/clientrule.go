@@ -20,6 +20,9 @@ import (
 func clientRuleWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	w := &clientRuleWarner{state: st, service: service, spec: service.ServiceSpec()}
 	for o := range st.List(intent.KindClient, service.Path) {
+		if topology.HasEnded(st, o) { // the passing of time must not raise a warning
+			continue
+		}
 		c := plan.NewClient(st, o)
 		allow, deny := c.SplitByAction()
 		if c.Spec.Access == v1.AccessAll {
@@ -61,7 +64,7 @@ func outsideCallerWarnings(st *state.State, service *intent.Object) []plan.Probl
 		return nil
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
-		if topology.RestrictsClient(st, client) && topology.HasAllowClientRule(st, client.Path) {
+		if topology.HasAllowList(st, client) && topology.HasAllowClientRule(st, client.Path) {
 			return []plan.Problem{plan.NewProblem(warning.OutsideCallersUnrestricted, service.Path,
 				"the clients' allow rules don't restrict callers outside the mesh: "+
 					"add a client with cidrs (0.0.0.0/0 and ::/0 for all addresses), and list the requests that those callers may make in its allow field; to admit none, set outsideCallers: cidrs")}

@@ -70,7 +70,7 @@ func tokenlessRules(st *state.State, service *intent.Object) (out []fault) {
 		for o := range st.List(intent.KindClientRule, client.Path) {
 			rule := o.ClientRuleSpec()
 			isForHTTP := spec.IsHTTP() && (len(rule.Ports) == 0 || len(intent.WorkloadPorts(spec, rule).HTTP) > 0)
-			if rule.Action != v1.Allow || rule.RequiresToken() || !isForHTTP || !topology.RestrictsClient(st, client) {
+			if rule.Action != v1.Allow || rule.RequiresToken() || !isForHTTP || !topology.HasAllowList(st, client) {
 				continue
 			}
 			problem := plan.NewProblem(warning.TokenNotRequired, o.Path,

@@ -32,7 +32,7 @@ func voidRules(st *state.State, service *intent.Object) (out []fault) {
 	isOpen := spec.Authorization == v1.AuthorizeOpen // no rule applies, but a stored one must not keep the service open
 	for o := range st.List(intent.KindClientRule, service.Path) {
 		rule := o.ClientRuleSpec()
-		if rule.Action == v1.Allow && !topology.RestrictsClient(st, st.Get(o.Path.Parent())) {
+		if rule.Action == v1.Allow && !topology.HasAllowList(st, st.Get(o.Path.Parent())) {
 			continue
 		}
 		for _, path := range rule.Paths {

@@ -23,6 +23,7 @@ func (c *comparison) accessNotes() (out []string) {
 			continue
 		}
 		out = append(out, c.exposureNotes(path)...)
+		out = append(out, c.endNotes(path)...)
 
 		before, after := enforcedService(old, path), enforcedService(next, path)
 		if after == nil {

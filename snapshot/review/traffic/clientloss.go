@@ -29,7 +29,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 
 		name := "client " + path.Name()
 		wasRestricted := func() bool {
-			return intent.RestrictsCallers(p.state.Get(path.Service())) && topology.RestrictsClient(p.state, client)
+			return intent.RestrictsCallers(p.state.Get(path.Service())) && topology.HasAllowList(p.state, client)
 		}
 		isNew := func(origin intent.Path) bool { return p.state.Get(origin) == nil }
 		switch {
@@ -42,7 +42,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 				})
 			}
 		case !hadGrant && slices.ContainsFunc(after.Origins, isNew):
-		case wasRestricted() && !topology.RestrictsClient(next.state, next.state.Get(path)):
+		case wasRestricted() && !topology.HasAllowList(next.state, next.state.Get(path)):
 			out = append(out, loss{
 				about:   path,
 				opening: name + " could make any call to",
@@ -56,6 +56,13 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 					closing: " with no restriction on " + joinWith(lost, " and "),
 				})
 			}
+		}
+		if untilOf(client) != "" && after.Until == "" {
+			out = append(out, loss{
+				about:   path,
+				opening: name + " could call",
+				closing: " with no end (to postpone the end, set a later until)",
+			})
 		}
 		if callers := newCallers(&before, &after, client, next.state.Get(path)); callers != "" {
 			out = append(out, loss{about: path, opening: callers + " could impersonate " + name + " and call"})

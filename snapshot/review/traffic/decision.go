@@ -227,7 +227,7 @@ func (a *arrival) authorize(q request) response.Outcome {
 	q = q.normalized(normalization)
 
 	d := a.decide(a.eval, a.policies, q)
-	o := a.explainDecision(&d, q)
+	o := a.withEnd(a.explainDecision(&d, q))
 	for _, other := range ofType(slices.Concat(a.policies, a.doubtful), resource.AuthorizationPolicy) {
 		mayMatch := func(p response.Permission) bool {
 			result, _ := q.matchPermission(&p)
@@ -380,6 +380,8 @@ func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
 		return refused(response.CauseUnknownName, "", "", "the pods' policies have no rule for port %d", a.port.Port)
 	case a.client == nil || !contains(a.clustersOf(st, &a.app), from):
 		return a.explainUndeclared(st, a.service)
+	case topology.HasEnded(st, a.client):
+		return a.explainEnd()
 	case a.eval.id == identity{}:
 		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set tlsMode to ISTIO_MUTUAL", a.service.Path),
 			"the service recognizes clients by their mutual TLS identity, and the call has no identity")

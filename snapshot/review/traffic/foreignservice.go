@@ -98,6 +98,7 @@ var unredactedCauses = []response.Cause{
 
 var redactedMessages = map[response.Cause]string{
 	response.CauseNoMatchingRule:   "no rule of this client allows the call",
+	response.CauseEnded:            "this client's access has ended",
 	response.CauseDenied:           "a deny rule matches the call",
 	response.CauseIdentity:         "the service expects a different identity from this client",
 	response.CauseOutOfScope:       "the service's scope excludes the client's cluster",

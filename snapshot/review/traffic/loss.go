@@ -175,7 +175,8 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 			if harm != "" && counts(c.Path) && len(plan.ClusterUnits(d.Old, c.Path)) > 0 {
 				l.record(loss{opening: harm}, []intent.Path{c.Path}, nil, []intent.Path{c.Path})
 			}
-		case intent.KindRollout, intent.KindDrainingRoute, intent.KindAgent, intent.KindJoinRequest, intent.KindFormerDomain:
+		case intent.KindRollout, intent.KindDrainingRoute, intent.KindAgent, intent.KindJoinRequest, intent.KindFormerDomain,
+			intent.KindDeadline:
 		default:
 			hasIntents = true
 		}

@@ -3,6 +3,7 @@ package traffic
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -17,6 +18,8 @@ type QueryContext struct {
 	// IsPast is true if State is from the history. Confirmed then returns what clusters were assigned, and answers
 	// contain no evidence about clusters, no pending changes and no fixes.
 	IsPast bool
+	// Now decides which access the agents of outdated clusters have ended by themselves. It is zero if IsPast is set.
+	Now time.Time
 	// Confirmed returns what each of clusters has acknowledged.
 	Confirmed func(clusters ...intent.Path) map[intent.Path]Confirmation
 	// ExplainUnknown returns the reason why cluster's configuration at its acknowledged revision is unknown, or
@@ -92,6 +95,7 @@ type callQuery struct {
 	confirmations map[intent.Path]Confirmation
 	factKeys      map[intent.Path]string
 	states        map[intent.Revision]*state.State
+	endedStates   map[*state.State]*state.State // see stateOn
 	evidence      map[intent.Path]response.ClusterEvidence
 	graphBuilders map[*state.State]*graphBuilder
 	services      map[serviceKey]*serviceCalls
@@ -110,6 +114,7 @@ func newCallQuery(in QueryContext) *callQuery {
 		latest:        in.State,
 		confirmations: map[intent.Path]Confirmation{},
 		states:        map[intent.Revision]*state.State{in.State.Revision(): in.State},
+		endedStates:   map[*state.State]*state.State{in.State: in.State},
 		evidence:      map[intent.Path]response.ClusterEvidence{},
 		graphBuilders: map[*state.State]*graphBuilder{},
 		services:      map[serviceKey]*serviceCalls{},
@@ -140,6 +145,18 @@ func (in *callQuery) stateAt(revision intent.Revision) *state.State {
 		in.states[revision], _ = in.State.AsOf(revision)
 	}
 	return in.states[revision]
+}
+
+// stateOn returns the intents that are in effect on cluster if it has revision.
+func (in *callQuery) stateOn(cluster intent.Path, revision intent.Revision) *state.State {
+	st := in.stateAt(revision)
+	if in.endedStates[st] == nil {
+		in.endedStates[st] = st.WithDeadlines(in.Now)
+	}
+	if ended := in.endedStates[st]; ended != st && in.State.EndsAccessOffline(cluster) {
+		st = ended
+	}
+	return st.ForCluster(cluster)
 }
 
 // evidenceOf returns the revision at which cluster is evaluated.
@@ -173,7 +190,7 @@ func (in *callQuery) evidenceOf(cluster intent.Path) response.ClusterEvidence {
 // acknowledgedState returns the State that cluster has acknowledged, or the latest State if that is unknown.
 func (in *callQuery) acknowledgedState(cluster intent.Path) *state.State {
 	if c := in.evidenceOf(cluster); c.Message == "" {
-		return in.stateAt(c.Revision).ForCluster(cluster)
+		return in.stateOn(cluster, c.Revision)
 	}
 	return in.latest
 }
@@ -239,7 +256,7 @@ func (in *callQuery) cohortsOf(clusters []intent.Path) (cohorts []cohort, rest [
 		}
 		revisions[k.Revision] = true
 		if k.Revision > 0 {
-			k.state = in.stateAt(k.Revision).ForCluster(cluster)
+			k.state = in.stateOn(cluster, k.Revision)
 		}
 
 		i, isKnown := indexes[k]

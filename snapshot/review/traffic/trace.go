@@ -94,7 +94,7 @@ func (t *trace) graphBuilderOn(cluster intent.Path) *graphBuilder {
 		return t.graphBuilderOf(t.assumed)
 	}
 	if revision, isReplaced := t.revisions[cluster]; isReplaced {
-		return t.graphBuilderOf(t.stateAt(revision).ForCluster(cluster))
+		return t.graphBuilderOf(t.stateOn(cluster, revision))
 	}
 	return t.graphBuilderOf(t.acknowledgedState(cluster))
 }

@@ -35,7 +35,7 @@ const isShortRule = (rule) => typeof rule === 'string' && rule.includes(' ');
 /** Describes a client that was added. It says which calls are allowed only if the entry's other fields don't affect them. */
 function describeNewClient(name, client) {
   const hasSimpleRules = !client?.allow || (client.allow.length > 0 && client.allow.every(isShortRule));
-  if (!client || client.deny || !hasSimpleRules) return `added the client ${name} to`;
+  if (!client || client.deny || client.until || !hasSimpleRules) return `added the client ${name} to`;
   return client.allow ? `allowed ${name} to ${listRules(client.allow)} on` : `allowed ${name} to call`;
 }
 
@@ -99,7 +99,8 @@ function plainAction({ path, effect }) {
 
 /** Returns the actions of one entry of the history. */
 export function actionsOf(change) {
-  const { path, effect, fields, agent, rollout } = change;
+  const { path, effect, fields, agent, rollout, ended } = change;
+  if (ended) return ended.clients.map((client) => client.split('/clients/')).map(([service, name]) => ({ text: `ended the access of ${name} to`, path: service }));
   if (agent) return agent.map((event) => ({ text: agentEvents[event], path: clusterPath(describePath(path).cluster) }));
   if (rollout && effect === 'updated') return [{ text: describeRollout(rollout), path }];
   return fields ? [...new Set(describeFields(fields))].map((text) => ({ text, path })) : [plainAction(change)];

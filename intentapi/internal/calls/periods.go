@@ -1,0 +1,60 @@
+package calls
+
+import (
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/internal/handler"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/snapshot/review/audit"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
+)
+
+// One answer evaluates at most this many revisions, for at most this long.
+const (
+	maxEvaluatedRevisions = 1000
+	maxEvaluationTime     = 10 * time.Second
+)
+
+// getCallerPeriods lists who could call a service during a period.
+func getCallerPeriods(r *request) (*rest.Response, error) {
+	question, err := r.serviceQuestion()
+	if err != nil {
+		return nil, err
+	}
+	if question.Service == "" {
+		return nil, rest.InvalidParameter("service", "must name a service such as service/catalog, because a host may have changed its owner")
+	}
+	if !r.CanRead(question.Service) || !r.HasExisted(question.Service) {
+		return nil, r.NotFound(handler.ReferenceTo(question.Service), response.WithDeleted)
+	}
+
+	q := audit.Query{Question: question, To: r.State, ContextOf: r.pastQueryContext}
+	if q.From, err = r.RevisionAt(r.Gin.Query("from"), "?from"); err != nil {
+		return nil, err
+	}
+	if to, isGiven := r.Gin.GetQuery("to"); isGiven {
+		if q.To, err = r.StateAt("", to, "?to"); err != nil {
+			return nil, err
+		}
+	}
+	if q.From > q.To.Revision() {
+		return nil, rest.InvalidParameter("from", "must not be after the end of the period, which is revision "+q.To.Revision().String())
+	}
+	r.Present = r.State
+	start := time.Now()
+	q.IsExhausted = func(evaluated int) bool {
+		return evaluated >= maxEvaluatedRevisions || time.Since(start) > maxEvaluationTime
+	}
+
+	periods, err := audit.ListPeriods(r.Context, q)
+	if errors.Is(err, traffic.ErrTooLarge) {
+		return nil, tooManyCallers()
+	} else if err != nil {
+		return nil, err
+	}
+	periods.Notes = append(periods.Notes, "This answer describes what was declared, and when each cluster was assigned it.", offlineNote)
+	return &rest.Response{Status: http.StatusOK, Body: periods}, nil
+}

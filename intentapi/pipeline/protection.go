@@ -1,0 +1,128 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/abbrev"
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/review/protection"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
+)
+
+// maxApprovals limits the reasons that a write's refusal lists.
+const maxApprovals = 20
+
+// checkProtection rejects a write that may give access to a protected namespace, unless an approver or an admin makes it. A dry run
+// only records the reasons, so that the approver can read its plan.
+func checkProtection(ctx context.Context, w *write) error {
+	if w.command.Kind != rules.Transact || w.decision.IsRevocation || w.decision.Repeated ||
+		w.caller.HasRole(w.state, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}}) {
+		return nil
+	}
+	// A viewer of all projects plans for a pipeline that may edit them all. Its plan must fail if that pipeline's write would.
+	plansForAll := w.DryRun && w.caller.HasRole(w.state, intent.ViewAllProjects)
+	gains, err := protection.Gains(ctx, w.diff, w.command.Confined && !plansForAll)
+	if err != nil {
+		return err
+	}
+	var reasons []string
+	for _, gain := range gains {
+		reasons = append(reasons, w.missingApprovals(gain)...)
+	}
+	w.approvals = abbrev.List(slices.Compact(slices.Sorted(slices.Values(reasons))), maxApprovals, "")
+	if len(reasons) == 0 || w.DryRun {
+		return nil
+	}
+	p := problem.New(http.StatusForbidden, "this change may give access to a protected namespace, so an approver must apply it")
+	p.Type = problem.UnapprovedType
+	for _, line := range slices.Concat(w.approvals, w.revocationCommands()) {
+		p.Errors = append(p.Errors, field.Violation{Message: line})
+	}
+	return p
+}
+
+// missingApprovals returns a sentence for each approval that gain needs, and that the write's author can't give.
+func (w *write) missingApprovals(gain protection.Gain) (out []string) {
+	subject := w.nameOrChange(gain.Intent)
+	if gain.Namespace == "" {
+		return []string{subject + " can affect any namespace, and needs an admin"}
+	}
+	for project := range w.state.ObjectsAt(w.state.Lookup(state.ByProtectedNamespace, gain.Namespace)) {
+		switch {
+		case project.ProjectSpec().HasApprover(w.caller.Name, w.caller.Groups):
+		case w.canRead(project.Path):
+			out = append(out, fmt.Sprintf("%s may give access to namespace %s, and needs an approver of %s, or an admin",
+				subject, gain.Namespace, document.Name(project.Path)))
+		default:
+			out = append(out, subject+" may give access to a namespace that another project protects: ask an admin for its approvers")
+		}
+	}
+	return out
+}
+
+func (w *write) canRead(p intent.Path) bool { return w.caller.CanRead == nil || w.caller.CanRead(p) }
+
+func (w *write) nameOrChange(p intent.Path) string {
+	if w.canRead(p) {
+		return document.Name(p)
+	}
+	return "this change"
+}
+
+// revocationCommands tells the author of a refused write how to make its revocations anyway.
+func (w *write) revocationCommands() (out []string) {
+	old, next := w.diff.Old, w.diff.New
+	for _, p := range rules.RevokedAccess(old, next, w.diff.Changes) {
+		if p.Kind() == intent.KindClient && w.canRead(p) && len(topology.RulesOfClient(next, p, v1.Allow)) == 0 {
+			out = append(out, "this revocation needs no approval, and was not applied: meshwright delete "+document.Name(p))
+		}
+	}
+	return out
+}
+
+// checkProtectedRollout rejects a rollout whose undoing may give access to a protected namespace. No pause or abort can then
+// restore access, so the controller's aborts, which bypass the pipeline, need no check.
+func checkProtectedRollout(ctx context.Context, w *write) error {
+	if w.command.Rollout == nil || len(w.command.Rollout.Steps) == 0 || len(w.approvals) > 0 || !protection.IsInUse(w.state) {
+		return nil
+	}
+	inWaves := w.diffInWaves()
+	undone := inWaves.New.ChangesTo(inWaves.Old, state.ChangedPaths(inWaves.Changes))
+	gains, err := protection.Gains(ctx, diff.New(inWaves.New, inWaves.Old, undone), true)
+	if err != nil || len(gains) == 0 {
+		return err
+	}
+	p := problem.New(http.StatusConflict, "this change can't be delivered in waves, because aborting the change to "+
+		w.nameOrChange(gains[0].Intent)+" may give access to a protected namespace: commit each revocation by itself, or apply it without --rollout")
+	for _, line := range w.revocationCommands() {
+		p.Errors = append(p.Errors, field.Violation{Message: line})
+	}
+	return p
+}
+
+// endedProtections reports each namespace that a project stops protecting, unless the project is in consented.
+func (w *write) endedProtections(consented []intent.Path) (report traffic.LossReport) {
+	for _, c := range w.diff.Changes {
+		if c.Path.Kind() != intent.KindProject || c.Old == nil || slices.Contains(consented, c.Path) {
+			continue
+		}
+		for _, namespace := range c.Old.ProjectSpec().ProtectedNamespaces {
+			if c.New == nil || !slices.Contains(c.New.ProjectSpec().ProtectedNamespaces, namespace) {
+				report.Objects = append(report.Objects, c.Path)
+				report.Effects = append(report.Effects, document.Name(c.Path)+" would no longer protect namespace "+namespace)
+			}
+		}
+	}
+	return report
+}
