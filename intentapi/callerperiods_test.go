@@ -57,6 +57,7 @@ func TestCallerPeriods(t *testing.T) {
 	const records = "/v2/caller-periods?service=service/emr/prod/records"
 	out.request(s, "no start", "GET", records, "")
 	out.request(s, "a start after the end", "GET", records+"&from=5&to=3", "")
+	out.request(s, "an empty period", "GET", records+"&from=2030-01-01&to=2030-01-01", "")
 	out.request(s, "a host", "GET", "/v2/caller-periods?service=records.emr&from=1", "")
 	out.request(v.biller, "another project's client", "GET", records+"&from=1", "")
 	golden.Check(t, "testdata/caller-periods.txt", out.String())

@@ -3,6 +3,7 @@ package intentapi_test
 import (
 	"fmt"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -213,6 +214,9 @@ func TestApproval(t *testing.T) {
 	accept(staff.biller, "a tenant writes one in its own namespace", "", ownPolicy)
 
 	waves := "?confirm=true&rollout=" + url.QueryEscape(`{"waves":[{"percent":50}],"soak":"1h"}`)
+	plan(staff.reviewer, "a grant and a revocation in waves", "&"+waves[1:], grant.with(hospital{"reports": "", "intern": "intern,"}).emr())
+	refuse(staff.ops, "a grant and a narrower client", "", grant.with(hospital{"intern": "intern,", "ward": "{name: ward, allow: [GET /patients/1], deny: [GET /patients/vip]},"}).emr())
+	refuse(staff.admin, "an admin changes an IstioResource in waves", waves, strings.Replace(ownPolicy, "rules: [{}]", "rules: [{to: [{operation: {ports: ['80']}}]}]", 1))
 	mixed := grant.with(hospital{"reports": "", "records": timeoutRoute})
 	refuse(staff.ops, "a revocation and a timeout in waves", waves, mixed.emr())
 	accept(staff.ops, "the same at once", "?confirm=true", mixed.emr())
@@ -229,7 +233,8 @@ func TestApproval(t *testing.T) {
 	out.request(staff.admin, "an admin deletes the project", "DELETE", "/v2/projects/emr", "")
 	accept(staff.admin, "an admin confirms", "?confirm=project/emr", unprotected)
 	refuse(staff.admin, "approvers alone", "", yamlDocument("Project", "name: emr", "approvers: [{group: security}]"))
-	golden.Check(t, "testdata/approval.txt", out.String())
+	refuse(staff.admin, "a mistyped namespace", "", yamlDocument("Project", "name: emr", "clusters: ['*'], namespaces: [emr], hostSuffixes: [example.com], protectedNamespaces: [erm]"))
+	golden.Check(t, "testdata/approval.txt", regexp.MustCompile(`http://[\d.:]+#`).ReplaceAllString(out.String(), ""))
 }
 
 // TestApproverOfEachProject checks that an approver passes only for the namespaces of the approver's own project.

@@ -80,7 +80,7 @@ func TestFullHistory(t *testing.T) {
 		[]string{"earlier changes are no longer retained: the oldest available revision is " + (horizon + 1).String()},
 		headerWarnings(t, c.root.must(200, "GET", edge1URL+"/bundle/revisions", "")))
 	var periods response.CallerPeriods
-	parseInto(t, c.root.must(200, "GET", "/v2/caller-periods?service=service/ledger&from="+before, "").body, &periods)
+	parseInto(t, c.root.must(200, "GET", "/v2/caller-periods?service=service/bank/production/basket&from="+before, "").body, &periods)
 	diff(t, "the callers of a period", "The history doesn't reach back before revision "+horizon.String()+", so the answer starts there.", periods.Notes[0])
 	diff(t, "a diff", "the history does not go back to revision "+before+": "+start, c.root.rejection(410, "GET", "/v2/diff?from="+before, ""))
 

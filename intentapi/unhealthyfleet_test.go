@@ -82,6 +82,7 @@ func TestEveryReadOfUnhealthyFleet(t *testing.T) {
 			name = "externalservice/tax"
 		}
 		queries["/v2/callers"] = append(queries["/v2/callers"], "?service="+name)
+		queries["/v2/caller-periods"] = append(queries["/v2/caller-periods"], "?from=1&service="+name)
 		for _, client := range names["{client}"] {
 			call := "?service=" + name + "&client=" + client
 			queries["/v2/why"] = append(queries["/v2/why"], call, call+"&method=GET&path=/items")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -110,6 +111,7 @@ func TestVendorsWeek(t *testing.T) {
 	diff(t, "the document after the end", before, s.must(200, "GET", recordsURL, "").body)
 	diff(t, "the warnings after the end", warnings, s.must(200, "GET", recordsURL+"/status", "").member(t, "warnings"))
 	out.why(s, "an offline cluster with an old agent")
+	out.endWarnings(s, "doctor for that cluster")
 	out.apply(s, "the same files", "?set=main", week)
 	s.reportAgent(intent.AgentReport{EndsAccess: true}, "dc-1")
 	out.why(s, "a cluster that is in sync")
@@ -183,6 +185,33 @@ func TestUntilDuringRollout(t *testing.T) {
 	check("after the end", "no rule")
 	s.must(200, "POST", rollout+"/abort", "")
 	check("after the abort", "no rule")
+}
+
+// TestHeldClientEnds postpones a time in waves. The cluster that the rollout has not reached must end the access at the first time.
+func TestHeldClientEnds(t *testing.T) {
+	v := startVendorSite(t, vendorUntil(vendorEnd).with(hospital{"serverPlacement": "clusters: [dc-1, clinic-1]"}))
+	s, held := v.admin, intent.ClusterPath("edge", "dc-1")
+	later := vendorUntil("2199-01-01T00:00:00Z").with(hospital{"serverPlacement": "clusters: [dc-1, clinic-1]", "records": timeoutRoute})
+	s.must(202, "POST", "/v2/apply?rollout="+url.QueryEscape(`{"waves":[{"clusters":["clinic-1"]}],"soak":"1h"}`), later.emr(), yamlHeader)
+	watch := s.snapshots.Watch(held)
+	defer watch.Stop()
+	awaitSnapshot := func() {
+		wait.True(t, "the cached snapshot equals a new one", func() bool {
+			cached := s.snapshots.Snapshot(held)
+			return cached != nil && cached.Summary().XDSHash() == s.snapshots.Build(s.store.State(), held).Summary().XDSHash()
+		})
+	}
+	awaitSnapshot()
+	diff(t, "before the end", "a rule [{"+vendorEnd+" 1}]", s.vendorRule("dc-1"))
+
+	v.passTime(vendorEnd)
+	diff(t, "after the end", "no rule", s.vendorRule("dc-1"))
+	awaitSnapshot()
+	end := response.Moment{Revision: s.store.State().Revision(), At: intent.Until(vendorEnd).Time()}
+	periods := slices.DeleteFunc(s.callerPeriods("from=2").Periods, func(p response.CallerPeriod) bool { return p.Client != "emr/prod/vendor" })
+	diff(t, "the end of the vendor's period", &end, periods[0].Lost)
+	diff(t, "the history's last row", &response.EndedAccess{Until: end.At, Clients: []intent.Path{keyOf(recordsURL + "/clients/vendor")}},
+		itemsOf[response.HistoryEntry](t, s.must(200, "GET", recordsURL+"/history", ""))[0].Ended)
 }
 
 // TestUnenforceableUntil tries each setting under which an agent could not end the access, together with the time and after it.

@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"unicode"
@@ -95,6 +96,14 @@ func (r *RoleBindingSpec) Validate(v *field.Violations) {
 			seen[s] = i
 		}
 	}
+}
+
+// SubjectNames returns each user's name, or "group NAME".
+func SubjectNames(subjects []Subject) (names []string) {
+	for _, s := range subjects {
+		names = append(names, cmp.Or(s.User, "group "+s.Group))
+	}
+	return names
 }
 
 func (s Subject) validate(v *field.Violations) {

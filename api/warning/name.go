@@ -40,6 +40,8 @@ const (
 	AuditUnsupported Name = "AuditUnsupported"
 	// ClaimNotNested means that a claim's name contains dots, which don't select a nested claim.
 	ClaimNotNested Name = "ClaimNotNested"
+	// ClientEnded means that a write gives a client an `until` that has already passed.
+	ClientEnded Name = "ClientEnded"
 	// ClientIdentifiedByNamespace means that every workload in a client's namespace can make the client's calls.
 	ClientIdentifiedByNamespace Name = "ClientIdentifiedByNamespace"
 	// ClientInherited means that a client that a document no longer lists can still call the service, because the group also
@@ -427,6 +429,8 @@ const (
 	// IstioNamespaceGranted means that a project can affect all traffic, because it may use the namespace of Istio or a
 	// gateway.
 	IstioNamespaceGranted Name = "IstioNamespaceGranted"
+	// ProtectedNamespaceUnused means that a project protects a namespace that it isn't granted, and that no group uses.
+	ProtectedNamespaceUnused Name = "ProtectedNamespaceUnused"
 )
 
 // Clusters and certificates.
@@ -517,7 +521,7 @@ var Names = []Name{
 	ClientOutOfScope,
 
 	AllowConditionOptional, AllowConditionShadowed, AllowRuleWidened, AudiencesMissing, AuditIncomplete, AuditUnsupported,
-	ClaimNotNested, ClientIdentifiedByNamespace, ClientInherited, ClientMatchesGateway, DenyBypassByPath, DenyBypassByValue,
+	ClaimNotNested, ClientEnded, ClientIdentifiedByNamespace, ClientInherited, ClientMatchesGateway, DenyBypassByPath, DenyBypassByValue,
 	DenyBypassWithoutToken,
 	DenyRuleNarrowed, EgressOpenToNamespace, EncodedSlashBypass, ExposedPortShared, GatewayNamespaceShared, GlobalNamePublic,
 	IdentityNotEnforced, NamespaceNotClosed, OpenServiceClosed, OutsideCallersUnrestricted, OutsideLimitIgnored,
@@ -560,11 +564,11 @@ var Names = []Name{
 	RevocationInWaves, RevocationReverted, RolloutAwaited, RolloutBypassed, RolloutInProgress, RolloutReverted,
 	SoakTooShort, UndeclaredCallsUnwatched,
 
-	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted,
+	ClientConsentMissing, GrantExceeded, GrantsMissing, GrantsOverlap, IstioNamespaceGranted, ProtectedNamespaceUnused,
 
 	CredentialStillValid, DNSRecordsRemain, ExposedKeysIncomplete, HubListedTwice, HubNotReachable, InstallerChangeIgnored,
-	AgentTooOld, CertificateExpiring, RotationInProgress, MeshCANotIssued, MeshCAKeepsKey, MeshCAUnconstrained, RecordValuesKept,
 	AccessEndsOnlyOnline,
+	AgentTooOld, CertificateExpiring, RotationInProgress, MeshCANotIssued, MeshCAKeepsKey, MeshCAUnconstrained, RecordValuesKept,
 	RetirementKept, RoleBindingReactivated, IdentitiesShared, TrustDomainChanged, TrustDomainReused, TrustDomainShared,
 
 	FormerTrustDomainsNotExported, HostSuffixNotExported, PrivateKeyNotExported, RestoreKeepsClusters, RestoreLosesWrites,

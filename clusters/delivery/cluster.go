@@ -82,7 +82,8 @@ func (o *Observer) Cluster(
 	failing, tolerated := splitByLevel(problems)
 	out.Problems = readableProblems(failing, canReadOne)
 	general := withoutProblems(lint.UnitWarnings(st, snap.Units()...), problems)
-	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), e.streamWarnings(), endWarnings(st, cluster), tolerated, general,
+	out.Warnings = ReadableWarnings(slices.Concat(e.dataPlaneWarnings(), e.streamWarnings(), tolerated, general,
+		endWarnings(st, cluster, out.Sync.State == response.StateInSync),
 		o.describeRoutesAwaiting(ctx, st, cluster)), canReadOne)
 	return out
 }

@@ -25,7 +25,7 @@ func (r *request) nameHeldRevocations(refusal error, items []parse.Item) error {
 	isRetryable := p.Status >= http.StatusInternalServerError ||
 		p.Status == http.StatusTooManyRequests ||
 		p.Status == http.StatusPreconditionFailed
-	if isRetryable || p.Rollout != nil {
+	if isRetryable || p.Rollout != nil || p.Type == problem.UnapprovedType { // the last two name the revocations themselves
 		return refusal
 	}
 

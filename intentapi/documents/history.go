@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/controllers/rollout"
 	"github.com/meshwright/meshwright/intentapi/internal/handler"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -172,7 +173,8 @@ func (r *request) endedAccess(q *historyQuery, revision intent.Revision, deadlin
 	}
 	until := deadline.DeadlineSpec().Until
 	q.past, _ = q.past.AsOf(revision)
-	clients := slices.DeleteFunc(slices.Collect(q.past.ClientsUntil(until)), func(p intent.Path) bool {
+	clients := slices.AppendSeq(slices.Collect(q.past.ClientsUntil(until)), q.past.BeforeRollouts().ClientsUntil(until))
+	clients = slices.DeleteFunc(sorted.Unique(clients), func(p intent.Path) bool {
 		return !q.covers(p) || !r.CanRead(p)
 	})
 	if len(clients) == 0 {

@@ -159,6 +159,11 @@ func (b *rowBuilder) addService(o *intent.Object, spec *v1.ServiceSpec) {
 		ports = append(ports, describePort(p.Port, p.Protocol))
 	}
 	clients := b.names(intent.KindClient, o.Path)
+	for i, name := range clients {
+		if topology.HasEnded(b.State, b.State.Get(o.Path.Child(intent.KindClient, name))) {
+			clients[i] += " (ended)"
+		}
+	}
 	if !intent.RestrictsCallers(o) {
 		clients = []string{"anybody"}
 	}
@@ -181,7 +186,7 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	if !intent.RestrictsCallers(b.State.Get(o.Path.Service())) {
 		calls[v1.Allow] = []string{"all calls (the service allows any caller)"}
 	} else if topology.HasEnded(b.State, o) {
-		calls[v1.Allow] = []string{"no calls (ended at " + string(spec.Until) + ")"}
+		calls[v1.Allow] = []string{"no calls (until " + string(spec.Until) + " has passed)"}
 	} else if !topology.RestrictsClient(b.State, o) {
 		calls[v1.Allow] = []string{"all calls"}
 	} else if len(calls[v1.Allow]) == 0 {
@@ -280,6 +285,8 @@ func (b *rowBuilder) addProject(o *intent.Object) {
 	b.add("Services", b.count(intent.KindService, o.Path))
 	b.add("Granted clusters", clusters...)
 	b.add("Granted namespaces", grants.Namespaces...)
+	b.addWide("Protected namespaces", grants.ProtectedNamespaces...)
+	b.addWide("Approvers", v1.SubjectNames(grants.Approvers)...)
 }
 
 func (b *rowBuilder) addCluster(o *intent.Object, spec *v1.ClusterSpec) {
@@ -322,13 +329,9 @@ func (b *rowBuilder) addVersions(cluster intent.Path) {
 }
 
 func (b *rowBuilder) addRoleBinding(spec *v1.RoleBindingSpec) {
-	var subjects []string
-	for _, s := range spec.Subjects {
-		subjects = append(subjects, cmp.Or(s.User, "group "+s.Group))
-	}
 	b.add("Role", string(spec.Role))
 	b.add("Scope", spec.Project, spec.Cluster)
-	b.add("Subjects", subjects...)
+	b.add("Subjects", v1.SubjectNames(spec.Subjects)...)
 }
 
 // names returns the names of the objects of a kind below a path, in natural order.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
@@ -30,9 +31,7 @@ func checkProtection(ctx context.Context, w *write) error {
 		w.caller.HasRole(w.state, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}}) {
 		return nil
 	}
-	// A viewer of all projects plans for a pipeline that may edit them all. Its plan must fail if that pipeline's write would.
-	plansForAll := w.DryRun && w.caller.HasRole(w.state, intent.ViewAllProjects)
-	gains, err := protection.Gains(ctx, w.diff, w.command.Confined && !plansForAll)
+	gains, err := protection.Gains(ctx, w.diff, w.isConfined())
 	if err != nil {
 		return err
 	}
@@ -62,8 +61,9 @@ func (w *write) missingApprovals(gain protection.Gain) (out []string) {
 		switch {
 		case project.ProjectSpec().HasApprover(w.caller.Name, w.caller.Groups):
 		case w.canRead(project.Path):
-			out = append(out, fmt.Sprintf("%s may give access to namespace %s, and needs an approver of %s, or an admin",
-				subject, gain.Namespace, document.Name(project.Path)))
+			approvers := append(v1.SubjectNames(project.ProjectSpec().Approvers), "an admin")
+			out = append(out, fmt.Sprintf("%s may give access to namespace %s, and needs an approver of %s: %s",
+				subject, gain.Namespace, document.Name(project.Path), strings.Join(approvers, ", or ")))
 		default:
 			out = append(out, subject+" may give access to a namespace that another project protects: ask an admin for its approvers")
 		}
@@ -84,8 +84,12 @@ func (w *write) nameOrChange(p intent.Path) string {
 func (w *write) revocationCommands() (out []string) {
 	old, next := w.diff.Old, w.diff.New
 	for _, p := range rules.RevokedAccess(old, next, w.diff.Changes) {
-		if p.Kind() == intent.KindClient && w.canRead(p) && len(topology.RulesOfClient(next, p, v1.Allow)) == 0 {
+		switch {
+		case p.Kind() != intent.KindClient || !w.canRead(p):
+		case len(topology.RulesOfClient(next, p, v1.Allow)) == 0:
 			out = append(out, "this revocation needs no approval, and was not applied: meshwright delete "+document.Name(p))
+		default:
+			out = append(out, "the change to "+document.Name(p)+" may also remove access: commit that part by itself")
 		}
 	}
 	return out
@@ -94,21 +98,29 @@ func (w *write) revocationCommands() (out []string) {
 // checkProtectedRollout rejects a rollout whose undoing may give access to a protected namespace. No pause or abort can then
 // restore access, so the controller's aborts, which bypass the pipeline, need no check.
 func checkProtectedRollout(ctx context.Context, w *write) error {
-	if w.command.Rollout == nil || len(w.command.Rollout.Steps) == 0 || len(w.approvals) > 0 || !protection.IsInUse(w.state) {
+	if w.command.Rollout == nil || len(w.command.Rollout.Steps) == 0 || !protection.IsInUse(w.state) {
 		return nil
 	}
 	inWaves := w.diffInWaves()
 	undone := inWaves.New.ChangesTo(inWaves.Old, state.ChangedPaths(inWaves.Changes))
-	gains, err := protection.Gains(ctx, diff.New(inWaves.New, inWaves.Old, undone), true)
+	gains, err := protection.Gains(ctx, diff.New(inWaves.New, inWaves.Old, undone), w.isConfined())
 	if err != nil || len(gains) == 0 {
 		return err
 	}
-	p := problem.New(http.StatusConflict, "this change can't be delivered in waves, because aborting the change to "+
-		w.nameOrChange(gains[0].Intent)+" may give access to a protected namespace: commit each revocation by itself, or apply it without --rollout")
-	for _, line := range w.revocationCommands() {
-		p.Errors = append(p.Errors, field.Violation{Message: line})
+	reason := "this change can't be delivered in waves, because aborting the change to " + w.nameOrChange(gains[0].Intent) +
+		" may give access to a protected namespace"
+	if len(w.approvals) > 0 { // the plan is for the approver
+		w.approvals = append(w.approvals, reason)
+		w.command.Rollout = nil
+		return nil
 	}
-	return p
+	return intent.Errorf(intent.Conflict, "%s: commit each revocation by itself, or apply it without --rollout", reason)
+}
+
+// isConfined reports whether grants confine the write's raw objects. A viewer of all projects plans for a pipeline that may edit
+// them all, and the plan must fail if that pipeline's write would.
+func (w *write) isConfined() bool {
+	return w.command.Confined && !(w.DryRun && w.caller.HasRole(w.state, intent.ViewAllProjects))
 }
 
 // endedProtections reports each namespace that a project stops protecting, unless the project is in consented.

@@ -15,6 +15,9 @@ const (
 	minSkew = 2 * time.Second
 	// clockTolerance is how far two clocks may differ before one of them counts as wrong.
 	clockTolerance = time.Minute
+	// maxStoredLag is how far behind a clock may have been, and still be trusted after a restart. A device without a battery
+	// starts at the same date after each boot, so its stored skew says nothing about the time for which it was off.
+	maxStoredLag = 24 * time.Hour
 )
 
 // accessClock decides which clients' times have passed, on a device whose clock may be wrong in either direction. See
@@ -23,9 +26,10 @@ type accessClock struct {
 	local func() time.Time
 	file  storedFile
 
-	mu     sync.Mutex // guards record
-	record accessRecord
-	stored []byte // the file's content; only save uses it
+	mu        sync.Mutex // guards record and isUnknown
+	record    accessRecord
+	isUnknown bool   // only the hub can tell the time
+	stored    []byte // the file's content; only save uses it
 }
 
 // accessRecord is the content of the file.
@@ -41,6 +45,7 @@ func (c *accessClock) load(s storage) {
 	if json.Unmarshal(c.stored, &c.record) != nil {
 		c.record = accessRecord{}
 	}
+	c.isUnknown = c.skew() < -maxStoredLag
 }
 
 // save writes the file if it is outdated.
@@ -62,6 +67,7 @@ func (c *accessClock) save() error {
 func (c *accessClock) set(hub time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.isUnknown = false
 	if skew := c.local().Sub(hub); (skew - c.skew()).Abs() >= minSkew {
 		c.record.SkewSeconds = int64(skew / time.Second)
 	}
@@ -75,7 +81,7 @@ func (c *accessClock) ended(times []intent.Until, issuedAt time.Time) []intent.U
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := c.local().Add(-c.skew())
-	if now.Add(clockTolerance).Before(issuedAt) { // the clock was reset, so any of the times may have passed
+	if c.isUnknown || now.Add(clockTolerance).Before(issuedAt) { // any of the times may have passed
 		return times
 	}
 	c.record.Passed = slices.DeleteFunc(slices.Clone(times), func(u intent.Until) bool {

@@ -114,8 +114,15 @@ func TestAccessEndsByHubClock(t *testing.T) {
 			a := c.startInSync(c.config, c.hub)
 			c.awaitStored(map[string]string{"ahead": `:17280000,"passed":[]`, "behind": `:-1727999`}[name])
 			c.hub.stop()
-			a = c.restart(a, skew+6*day, "auditor vendor ward")
-			c.restart(a, skew+8*day, "auditor ward")
+			c.awaitAdmitted(a, "auditor vendor ward")
+			c.skew.Store(int64(skew + 8*day))
+			c.awaitAdmitted(a, "auditor ward")
+			c.awaitStored(string(c.week))
+
+			// A clock that is far behind may start at the same date after each boot.
+			a = c.restart(a, skew+8*day, map[string]string{"ahead": "auditor ward", "behind": "ward"}[name])
+			c.startHub(c.hub.addr)
+			c.awaitAdmitted(a, "auditor vendor ward") // by the hub's clock, no week has passed
 		})
 	}
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -28,14 +29,16 @@ type ClientRule struct {
 	Spec *v1.ClientRuleSpec
 }
 
+// ClientAccount returns the service account of the client o, or "" if it is unknown.
+func ClientAccount(st *state.State, o *intent.Object) string {
+	return cmp.Or(o.ClientSpec().ServiceAccount, serviceAccountOf(st, intent.ClientGroup(o), o.ClientSpec().App))
+}
+
 // NewClient returns the Client for the intent o, including the rules that are in effect.
 func NewClient(st *state.State, o *intent.Object) Client {
 	c := Client{Path: o.Path, Spec: o.ClientSpec(), PodLabels: st.PodLabels(o)}
 	c.Namespaces = st.ClientNamespaces(o)
-	c.ServiceAccount = c.Spec.ServiceAccount
-	if c.ServiceAccount == "" {
-		c.ServiceAccount = serviceAccountOf(st, intent.ClientGroup(o), c.Spec.App)
-	}
+	c.ServiceAccount = ClientAccount(st, o)
 	hasEnded := topology.HasEnded(st, o)
 	for rule := range st.List(intent.KindClientRule, o.Path) {
 		if spec := rule.ClientRuleSpec(); spec.Action == v1.Deny || !hasEnded {

@@ -1,6 +1,7 @@
 package intentcmd
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -46,7 +47,7 @@ func (f *fileFlags) read(cmd *cobra.Command) ([]document.File, []input.Omission,
 // addListFileFlag adds a flag that reads a file into list, except for its empty lines and # comments. If the flag is
 // used, the list is not nil.
 func addListFileFlag(cmd *cobra.Command, list *[]string, name, usage string) {
-	cmd.Flags().Func(name, usage, func(file string) error {
+	addFileFlag(cmd, name, usage, func(file string) error {
 		text, err := textfile.Read(file)
 		*list = append([]string{}, *list...)
 		for line := range strings.Lines(string(text)) {
@@ -57,4 +58,21 @@ func addListFileFlag(cmd *cobra.Command, list *[]string, name, usage string) {
 		}
 		return err
 	})
+}
+
+// addFileFlag adds a flag that calls read with each file name, and keeps those names in the flag's annotations.
+func addFileFlag(cmd *cobra.Command, name, usage string, read func(file string) error) {
+	cmd.Flags().Func(name, usage, func(file string) error {
+		return errors.Join(cmd.Flags().SetAnnotation(name, filesAnnotation, append(filesOf(cmd, name), file)), read(file))
+	})
+}
+
+const filesAnnotation = "files"
+
+// filesOf returns the values of a flag from [addFileFlag], or nil if the command has no such flag.
+func filesOf(cmd *cobra.Command, name string) []string {
+	if flag := cmd.Flags().Lookup(name); flag != nil {
+		return flag.Annotations[filesAnnotation]
+	}
+	return nil
 }

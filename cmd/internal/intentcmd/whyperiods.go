@@ -12,6 +12,8 @@ func writePeriods(w io.Writer, periods *response.CallerPeriods) {
 	describe := func(m *response.Moment, otherwise string) string {
 		if m == nil {
 			return otherwise
+		} else if m.At.IsZero() {
+			return "revision " + m.Revision.String()
 		}
 		return fmt.Sprintf("%s (%s)", cli.FormatTime(m.At), m.Revision)
 	}
@@ -24,8 +26,8 @@ func writePeriods(w io.Writer, periods *response.CallerPeriods) {
 		cli.WriteRow(w, callerName(p.Client), p.Identity, cli.DescribeClusters(periods.ClusterGroups, p.Clusters), port,
 			describe(p.Gained, "earlier"), describe(p.Lost, ""), verdict, p.Message)
 	}
-	covered := fmt.Sprintf("The table covers revisions %s to %s. Each time is followed by its revision.",
-		periods.From.Revision, periods.To.Revision)
+	covered := fmt.Sprintf("Each time is followed by its revision. The table covers the writes from %s to %s.",
+		describe(&periods.From, ""), describe(&periods.To, ""))
 	writeNotes(w, append([]string{covered}, periods.Notes...))
 }
 

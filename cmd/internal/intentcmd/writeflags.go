@@ -16,7 +16,7 @@ func addWriteFlags(cmd *cobra.Command, options *client.WriteOptions, format *cli
 		append([]cli.Format{cli.FormatWide}, moreFormats...)...)
 	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Show which documents and calls would change, without changing anything.")
 	addMessageFlag(cmd, &options.Message)
-	cmd.Flags().Func("rollout", "YAML `file` with a strategy for delivering the change in waves. See meshwright rollout --help.",
+	addFileFlag(cmd, "rollout", "YAML `file` with a strategy for delivering the change in waves. See meshwright rollout --help.",
 		func(name string) error {
 			text, err := manifest.ReadAsJSON(name, document.MaxBytes) // comments would lengthen the URL
 			options.Rollout = string(text)

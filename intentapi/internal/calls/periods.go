@@ -1,6 +1,7 @@
 package calls
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"time"
@@ -35,13 +36,21 @@ func getCallerPeriods(r *request) (*rest.Response, error) {
 	if q.From, err = r.RevisionAt(r.Gin.Query("from"), "?from"); err != nil {
 		return nil, err
 	}
-	if to, isGiven := r.Gin.GetQuery("to"); isGiven {
+	to, hasEnd := r.Gin.GetQuery("to")
+	if start, isTime := r.TimeOf(r.Gin.Query("from")); isTime {
+		if end, isEndTime := r.TimeOf(cmp.Or(to, "0s")); isEndTime && !start.Before(end) {
+			return nil, rest.InvalidParameter("from", "must be before the end of the period, "+end.UTC().Format(time.RFC3339)+
+				": a date means the start of that day")
+		}
+	}
+	if hasEnd {
 		if q.To, err = r.StateAt("", to, "?to"); err != nil {
 			return nil, err
 		}
 	}
 	if q.From > q.To.Revision() {
-		return nil, rest.InvalidParameter("from", "must not be after the end of the period, which is revision "+q.To.Revision().String())
+		return nil, rest.InvalidParameter("from",
+			"is revision "+q.From.String()+", but the period ends at revision "+q.To.Revision().String())
 	}
 	r.Present = r.State
 	start := time.Now()

@@ -50,7 +50,7 @@ func (r *Request) StateAt(cluster intent.Path, moment, place string) (*state.Sta
 	if err != nil {
 		return nil, err
 	}
-	if at, isTime := parseTime(moment, r.Now()); isTime && revision == 0 && moment != "0" {
+	if at, isTime := r.TimeOf(moment); isTime && revision == 0 {
 		return nil, problem.New(http.StatusGone, fmt.Sprintf("the history does not go back to %s: %s",
 			at.UTC().Format(time.RFC3339), DescribeHistoryStart(r.State)))
 	}
@@ -72,6 +72,12 @@ func (r *Request) RevisionAt(moment, place string) (intent.Revision, error) {
 		}
 	}
 	return 0, nil
+}
+
+// TimeOf returns the time that moment stands for, unless it is a revision or invalid.
+func (r *Request) TimeOf(moment string) (_ time.Time, isTime bool) {
+	at, isTime := parseTime(moment, r.Now())
+	return at, isTime && moment != "0" // which is also a duration
 }
 
 // HasExisted reports whether the object at p exists, or the history has a change within it.

@@ -151,8 +151,10 @@ func endOf(a access, before, after *state.State) response.Moment {
 	if client.Kind() == intent.KindClientRule {
 		client = client.Parent()
 	}
-	if o := before.Get(client); client.Kind() == intent.KindClient && topology.HasEnded(after, o) {
-		end.At = o.ClientSpec().Until.Time()
+	for _, st := range []*state.State{before, before.BeforeRollouts()} {
+		if o := st.Get(client); client.Kind() == intent.KindClient && topology.HasEnded(after, o) && !topology.HasEnded(before, o) {
+			end.At = o.ClientSpec().Until.Time()
+		}
 	}
 	return end
 }

@@ -25,6 +25,10 @@ func canAffect(service intent.Path, old, next *state.State, changes []state.Chan
 			switch c.Path.Kind() {
 			case intent.KindCluster, intent.KindIstioResource:
 				return true
+			case intent.KindDeadline: // the units below omit the clients that are only held
+				if len(st.ActiveRollouts()) > 0 {
+					return true
+				}
 			case intent.KindRollout:
 				if r := o.RolloutSpec(); slices.ContainsFunc(append(r.Paths(), r.Hold.Paths()...), isNear) {
 					return true

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -25,7 +26,7 @@ func Warnings(next *state.State, changes []state.Change) (out []warning.Warning)
 		}
 		found := withdrawnConsentWarnings(next, c.Path)
 		if p := newProject(next, c.Path); p != nil {
-			found = slices.Concat(p.istioWarnings(), p.overlapWarnings(), p.excessWarnings(), found)
+			found = slices.Concat(p.protectionWarnings(), p.istioWarnings(), p.overlapWarnings(), p.excessWarnings(), found)
 		} else if len(plan.UnitsAt(next, c.Path)) > 0 {
 			found = append(found, warning.New(warning.GrantsMissing, c.Path,
 				"the project's intents remain in effect, but its editors can now only delete them"))
@@ -73,6 +74,17 @@ func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []warni
 					fmt.Sprintf("%s refers to one of the project's groups without consent, but remains in effect until it is changed or deleted",
 						document.Name(client))))
 			}
+		}
+	}
+	return out
+}
+
+// protectionWarnings finds the protected namespaces that may be mistyped.
+func (p *project) protectionWarnings() (out []warning.Warning) {
+	for _, namespace := range p.ProtectedNamespaces {
+		if !slices.Contains(p.Namespaces, namespace) && len(slices.Collect(topology.GroupsWithNamespace(p.state, namespace))) == 0 {
+			out = append(out, warning.New(warning.ProtectedNamespaceUnused, p.path,
+				"no group uses the protected namespace "+namespace+", and the project isn't granted it: check its spelling"))
 		}
 	}
 	return out

@@ -163,3 +163,17 @@ func inheritedClientWarnings(next *state.State, changes []state.Change) (out []p
 	}
 	return out
 }
+
+// endedClientWarnings warns of a newly written time that has passed, which may be mistyped. It skips new services, because a validation
+// sees all files as new, and must not begin to fail on a day when nobody has changed them.
+func endedClientWarnings(old, next *state.State, changes []state.Change) (out []plan.Problem) {
+	for _, c := range changes {
+		if c.Path.Kind() != intent.KindClient || !topology.HasEnded(next, c.New) || old.Get(c.Path.Service()) == nil {
+			continue
+		}
+		if until := c.New.ClientSpec().Until; c.Old == nil || c.Old.ClientSpec().Until != until {
+			out = append(out, plan.NewProblem(warning.ClientEnded, c.Path, "%s has already passed, so the client may make no calls", until))
+		}
+	}
+	return out
+}

@@ -62,6 +62,7 @@ func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path
 	w.add(protocolChangeWarnings(d.Changes))
 	w.add(exposureWarnings(d.New, d.Changes))
 	w.add(inheritedClientWarnings(d.New, d.Changes))
+	w.add(endedClientWarnings(d.Old, d.New, d.Changes))
 	w.add(drainingRouteWarnings(d.New, d.Changes))
 	w.add(lostRouteWarnings(ctx, d))
 	w.unanalyzed = w.addFindings(ctx, d)

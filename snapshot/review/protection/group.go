@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // isGroupWithin reports whether the update of a protected group changes nothing for its services' pods, and places no app more
@@ -77,17 +78,9 @@ func (f *finder) keepsCallers(before, after *intent.Object) bool {
 		return true
 	}
 	return f.isPlacedWithin(group, spec.App) &&
-		accountOf(f.old, before) == accountOf(f.next, after) &&
+		plan.ClientAccount(f.old, before) == plan.ClientAccount(f.next, after) &&
 		f.old.PodLabels(before) == f.next.PodLabels(after) &&
 		sets.New(f.old.ClientNamespaces(before)...).HasAll(f.next.ClientNamespaces(after)...)
-}
-
-// accountOf returns the name of a client's service account, or "" if it may have any.
-func accountOf(st *state.State, client *intent.Object) string {
-	if accounts := st.ClientAccounts(client); len(accounts) > 0 {
-		return accounts[0].Name
-	}
-	return ""
 }
 
 // isPlacedWithin reports whether the write places an app on no further cluster, today or later, and keeps its data plane.

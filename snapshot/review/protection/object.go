@@ -73,7 +73,7 @@ func enforcedPolicy(o *resource.Resource) *security.AuthorizationPolicy {
 	return spec.(*security.AuthorizationPolicy)
 }
 
-// isRuleWithin reports whether rule differs from outer only by matching fewer sources, principals, methods or paths.
+// isRuleWithin reports whether rule differs from outer only by matching fewer sources, principals, addresses, methods or paths.
 func isRuleWithin(rule, outer *security.Rule) bool {
 	return proto.Equal(&security.Rule{When: rule.When}, &security.Rule{When: outer.When}) &&
 		areWithin(rule.From, outer.From, isSourceWithin) && areWithin(rule.To, outer.To, isOperationWithin)
@@ -89,8 +89,12 @@ func areWithin[T any](some, all []T, isWithin func(inner, outer T) bool) bool {
 
 func isSourceWithin(from, outer *security.Rule_From) bool {
 	rest, all := proto.CloneOf(from.Source), outer.Source
-	if len(rest.Principals) > 0 && sets.New(all.Principals...).HasAll(rest.Principals...) {
-		rest.Principals = all.Principals
+	for some, all := range map[*[]string][]string{
+		&rest.Principals: all.Principals, &rest.IpBlocks: all.IpBlocks, &rest.RemoteIpBlocks: all.RemoteIpBlocks,
+	} {
+		if len(*some) > 0 && sets.New(all...).HasAll(*some...) {
+			*some = all
+		}
 	}
 	return proto.Equal(rest, all)
 }

@@ -13,6 +13,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // An arrow stands for all calls from one node to another.
@@ -53,19 +54,26 @@ func MeasureGraph(ctx context.Context, st *state.State, q Query) (*response.Grap
 }
 
 // addClientArrow is a [clientCollector]. A graph shows a declared client's calls whether or not they succeed, so it adds
-// one call from one cluster, without details.
+// them from one cluster, without details.
 func (q *Query) addClientArrow(c *serviceCalls, client *intent.Object, ports []v1.ServicePort) {
 	clusters := c.among(topology.ClientClusters(c.state, client))
 	selected := slices.IndexFunc(clusters, func(cluster intent.Path) bool {
 		return (q.Cluster == "" || q.Cluster == cluster) && c.canSee(cluster, c.service.Path, client.Path)
 	})
-	hasIdentity := len(c.state.ClientNamespaces(client)) > 0
+	namespaces := c.state.ClientNamespaces(client)
 
 	switch {
-	case selected >= 0 && hasIdentity:
+	case selected >= 0 && len(namespaces) > 0:
 		node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
 		key := callKey{from: node, to: c.to, host: c.state.Host(c.service)}
-		c.add(key, c.service.Path, "", clusters[selected], response.Way{})
+		account := plan.ClientAccount(c.state, client)
+		for _, namespace := range namespaces {
+			key.identity = identity{namespace: namespace, account: account}.String()
+			for _, port := range ports {
+				key.port = port.Port
+				c.add(key, c.service.Path, "", clusters[selected], response.Way{})
+			}
+		}
 	case q.Cluster == "" || contains(c.servers, q.Cluster): // the routes determine whether the cluster serves the calls
 		c.addClient(client, ports)
 	}

@@ -20,7 +20,7 @@ func (a *arrival) explainEnd() response.Outcome {
 		}
 	}
 	return refused(response.CauseEnded, a.client.Path, a.editFix("To grant the access again, set a later until", a.client.Path),
-		"the access of %s ended at %s", a.name(a.client.Path), until)
+		"the access of %s has ended, because %s has passed", a.name(a.client.Path), until) // a past time may have been written later
 }
 
 // withEnd adds the end of the deciding client's access to an outcome that doesn't refuse the call.
@@ -55,7 +55,7 @@ func (c *comparison) endNotes(p intent.Path) (out []string) {
 		case until == "":
 			out = append(out, fmt.Sprintf("%s has no end, instead of ending at %s", access, was))
 		case hasEnded:
-			out = append(out, fmt.Sprintf("%s ended at %s, so the client may make no calls", access, until))
+			out = append(out, fmt.Sprintf("%s ends now, because %s has passed", access, until))
 		case was == "":
 			out = append(out, fmt.Sprintf("%s ends at %s", access, until))
 		default:

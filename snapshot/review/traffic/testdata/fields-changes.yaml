@@ -132,6 +132,7 @@
   given: *clients
 - set: {catalog.clients.2: {name: gw, ingressGateway: true}}
   grants: set
+- set: {catalog.clients.0.until: "2099-03-01T18:00:00Z"}
 - set: {catalog.clients.0.description: the till}
 - set: {catalog.clients.0.allow.0.name: look}
   given: &allow {catalog.clients.0.allow: [{name: read, methods: [GET], paths: [/items/*]}]}
