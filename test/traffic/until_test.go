@@ -54,7 +54,7 @@ func TestAccessEndsOffline(t *testing.T) {
 			c := newClinic(t, mesh.ClusterConfig{Name: "a", Fields: "delivery: " + delivery})
 			grant := func(until time.Time) {
 				c.mesh.Apply(t, fmt.Sprintf(vendorDocuments, "{name: vendor, until: '"+until.Format(time.RFC3339)+"'}"))
-				c.mesh.Hub.Run(t, "", "wait", "--timeout", "2m")
+				c.mesh.Hub.Run(t, "", "wait", "service", "records", "--timeout", "2m")
 			}
 			grant(time.Now().Add(time.Hour))
 			c.expectVendor(t, true)
