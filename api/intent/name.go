@@ -70,4 +70,6 @@ func (p Path) Qualifier() string {
 }
 
 // GroupPath returns the path of a group.
-func GroupPath(project, group string) Path { return Path("/v2/projects/" + project + "/groups/" + group) }
+func GroupPath(project, group string) Path {
+	return Path("/v2/projects/" + project + "/groups/" + group)
+}

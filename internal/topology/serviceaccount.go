@@ -7,7 +7,7 @@ import (
 
 // ServerAccount returns the service account of a service's pods.
 func ServerAccount(s *state.State, service *intent.Object) state.AppAccount {
-	app := state.App{service.Path.Group(), service.ServiceSpec().App}
+	app := state.App{Group: service.Path.Group(), Name: service.ServiceSpec().App}
 	group := s.Get(app.Group).GroupSpec()
 	return state.AppAccount{App: app, Namespace: group.Namespace, Name: group.ServiceAccounts[app.Name]}
 }
