@@ -122,7 +122,8 @@ func (c *failedCall) describeProblem() (problem, fix string) {
 		return "are denied", declare
 	case intent.FailureAudited:
 		if c.allowedBy != "" {
-			return "pass, and match a dry-run policy that Meshwright does not generate", "Remove that policy when you no longer watch the client."
+			return "pass, and match a dry-run policy that Meshwright does not generate",
+				"Remove that policy when you no longer watch the client."
 		}
 		return "would be denied if the service enforced its clients", declare
 	case intent.FailurePlaintext:
