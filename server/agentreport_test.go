@@ -52,3 +52,38 @@ func TestFactsWaitForTheirFormat(t *testing.T) {
 		t.Error("the upgraded store lacks the fact")
 	}
 }
+
+func TestEndsAccessWaitsForItsFormat(t *testing.T) {
+	m := newMemoryStore()
+	m.MemoryStore = fleettest.NewMemoryStoreFrom(state.Initial())
+	m.apply(t, cluster(t, "a"))
+	h := startServer(t, m)
+	cluster := clusterPath("a")
+
+	// Like an agent, report sends the full report only if the hub asks for it. It returns what the store then knows.
+	report := func() bool {
+		t.Helper()
+		answer, err := h.server.recordReport(cluster, &agentpb.ReportRequest{Digest: "digest", Abridged: true}, "")
+		if answer.GetNeedsFullReport() {
+			_, err = h.server.recordReport(cluster, &agentpb.ReportRequest{Digest: "digest", EndsAccess: true}, "")
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		flush := rules.Command{Kind: rules.Acknowledge, At: fleettest.Epoch, Acknowledgments: h.tracker.TakeAcknowledgments()}
+		if err := h.store.Run(flush); err != nil {
+			t.Fatal(err)
+		}
+		return h.store.State().EndsAccessOffline(cluster)
+	}
+
+	if report() {
+		t.Error("a store in format 1 says that the agent ends access")
+	}
+	if _, err := h.store.Propose(t.Context(), &state.Outcome{Format: state.Format5, At: fleettest.Epoch}); err != nil {
+		t.Fatal(err)
+	}
+	if !report() {
+		t.Error("the upgraded store doesn't say that the agent ends access")
+	}
+}
