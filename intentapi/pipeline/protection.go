@@ -27,8 +27,8 @@ const maxApprovals = 20
 // checkProtection rejects a write that may give access to a protected namespace, unless an approver or an admin makes it. A dry run
 // only records the reasons, so that the approver can read its plan.
 func checkProtection(ctx context.Context, w *write) error {
-	if w.command.Kind != rules.Transact || w.decision.IsRevocation || w.decision.Repeated ||
-		w.caller.HasRole(w.state, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}}) {
+	mayGrant := w.command.Kind == rules.Transact && !w.decision.IsRevocation && !w.decision.Repeated
+	if !mayGrant || w.caller.HasRole(w.state, intent.RoleRequirement{Roles: []v1.Role{v1.Admin}}) {
 		return nil
 	}
 	gains, err := protection.Gains(ctx, w.diff, w.isConfined())
