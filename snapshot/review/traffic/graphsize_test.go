@@ -46,10 +46,12 @@ func TestMeasureGraph(t *testing.T) {
 // checkSizes checks the graphs of the fleet, each group and each service, on all clusters and on the first and last cluster.
 func checkSizes(t *testing.T, st *state.State, q Query) {
 	pathsOf := func(kind intent.Kind) (paths []intent.Path) {
-		for o := range st.List(kind, "") {
-			paths = append(paths, o.Path)
+		for _, version := range append([]*state.State{st}, q.Alternatives...) {
+			for o := range version.List(kind, "") {
+				paths = append(paths, o.Path)
+			}
 		}
-		return natural.Sorted(paths)
+		return slices.Compact(natural.Sorted(paths))
 	}
 	clusters := pathsOf(intent.KindCluster)
 	for _, q.Cluster = range []intent.Path{"", clusters[0], clusters[len(clusters)-1]} {
