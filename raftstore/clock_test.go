@@ -2,6 +2,8 @@ package raftstore
 
 import (
 	"errors"
+	"fmt"
+	"log/slog"
 	"testing"
 	"time"
 
@@ -10,7 +12,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters/controllers/deadlines"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -79,6 +84,50 @@ func TestLeaderWithWrongClock(t *testing.T) {
 		})
 	}
 }
+
+// TestAccessEndsOnTimeUnderWrongClock makes a node with a wrong clock the leader, which records the end of a client's access.
+func TestAccessEndsOnTimeUnderWrongClock(t *testing.T) {
+	for name, ahead := range map[string]time.Duration{"ahead": 1000 * time.Hour, "behind": -1000 * time.Hour} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(t *testing.T, w *memorynetwork.Network) {
+				first := mustBeReady(t, hostConfig(t, w, "a"))
+				mustBeReady(t, hostConfig(t, w, "b", "a"))
+				config := hostConfig(t, w, "c", "a")
+				config.clockOffset = ahead
+				leader := mustBeReady(t, config)
+				wait.True(t, "all vote", func() bool { return voters(t, first) == "a b c" })
+				mustHandOver(t, first, leader)
+				controller := &deadlines.Controller{Store: leader, Now: leader.Now, Logger: slog.New(slog.DiscardHandler)}
+				defer background.Run(t, controller.Run)()
+
+				end := time.Now().Add(20 * time.Second).UTC().Truncate(time.Second)
+				until := intent.Until(end.Format(time.RFC3339))
+				for _, fields := range fleettest.ParseDocuments(t, fmt.Sprintf(vendorDocuments, until)) {
+					mustPropose(t, leader, rules.Command{Kind: rules.Transact, At: leader.Now(), Ops: fleettest.DocumentOps(t, fields)})
+				}
+
+				time.Sleep(time.Until(end) - 2*maxClockError) // on synctest's fake clock
+				if leader.State().HasDeadline(until) {
+					t.Error("the access has ended early")
+				}
+				time.Sleep(4 * maxClockError)
+				if !leader.State().HasDeadline(until) {
+					t.Error("the access has not ended")
+				}
+			})
+		})
+	}
+}
+
+const vendorDocuments = `{apiVersion: meshwright.io/v1, kind: Project, metadata: {name: emr}}
+---
+{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: prod, project: emr}, spec: {placements: [{apps: [records, vendor], selector: {tier: clinic}}]}}
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: records, project: emr, group: prod}
+spec: {labels: {app: records}, port: 8080, protocol: HTTP, clients: [{name: vendor, until: '%s'}]}
+`
 
 // TestUpdateMedian compares this node's clock with the other nodes' clocks.
 func TestUpdateMedian(t *testing.T) {
