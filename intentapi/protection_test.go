@@ -121,6 +121,8 @@ func harmlessWays() []way {
 		edit("a narrower path and a timeout", "ward", "{name: ward, allow: [GET /patients/1], deny: [GET /patients/vip]},", "records", timeoutRoute),
 		edit("a new deny rule", "reports", "{name: reports, project: billing, group: prod, deny: [{ports: [8080]}]},"),
 		edit("a time limit", "reports", "{name: reports, project: billing, group: prod, until: '2099-01-01T00:00:00Z'},"),
+		edit("smaller cidrs", "office", "{name: office, cidrs: [192.0.2.0/28]}"),
+		edit("smaller cidrs and a traffic policy", "office", "{name: office, cidrs: [192.0.2.0/28]}", "portal", "trafficPolicy: {idleTimeout: 1h},"),
 		edit("no group-wide client", "groupClients", ""),
 		edit("ending an exposure", "expose", ""),
 		edit("a smaller placement of another team's client", "reportsPlacement", onDataCenter),

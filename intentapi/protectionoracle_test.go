@@ -61,7 +61,7 @@ func hospitalProbes() (probes []probe) {
 		}
 	}
 	for _, target := range []probe{{pod: "records", port: 8080}, {pod: "records", port: 9090}, {pod: "portal", port: 8000}} {
-		for _, target.address = range []string{"192.0.2.5", "192.0.9.5", "10.9.0.5"} {
+		for _, target.address = range []string{"192.0.2.5", "192.0.2.200", "192.0.9.5", "10.9.0.5"} {
 			for _, request := range []string{"GET /patients/1", "GET /patients/vip", "GET /metrics", "DELETE /public/x", "GET /admin"} {
 				target.method, target.path, _ = strings.Cut(request, " ")
 				for _, target.principal = range principals {

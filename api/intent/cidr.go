@@ -25,3 +25,16 @@ func CommonCIDRs(a, b []string) (common []string) {
 	}
 	return slices.Compact(common)
 }
+
+// CoversCIDRs reports whether each range of inner is within a range of outer. A text that is not a CIDR covers only itself.
+func CoversCIDRs(outer, inner []string) bool {
+	return !slices.ContainsFunc(inner, func(text string) bool {
+		return !slices.ContainsFunc(outer, func(other string) bool { return coversCIDR(other, text) })
+	})
+}
+
+func coversCIDR(outer, inner string) bool {
+	large, _ := netip.ParsePrefix(outer) // an invalid prefix overlaps nothing
+	small, _ := netip.ParsePrefix(inner)
+	return outer == inner || (large.Overlaps(small) && large.Bits() <= small.Bits())
+}

@@ -142,7 +142,7 @@ func (c clientVersion) hasOnlyCallersOf(other clientVersion) bool {
 		if len(own.Namespaces) > 0 && isSubset(own.Namespaces, all.Namespaces) {
 			own.Namespaces = all.Namespaces
 		}
-		if len(own.CIDRs) > 0 && isSubset(own.CIDRs, all.CIDRs) {
+		if len(own.CIDRs) > 0 && intent.CoversCIDRs(all.CIDRs, own.CIDRs) {
 			own.CIDRs = all.CIDRs
 		}
 	}

@@ -142,7 +142,7 @@ func (r heldRevocation) remainingCallers(held, stored clientVersion) (_ intent.C
 
 	before, after := r.before.Get(stored.path).ClientSpec(), stored.object().ClientSpec()
 	spec.Until = spec.Until.Earlier(after.Until)
-	spec.CIDRs = without(spec.CIDRs, without(before.CIDRs, after.CIDRs))
+	spec.CIDRs = remainingCIDRs(spec.CIDRs, before.CIDRs, after.CIDRs)
 	if spec.Plaintext && len(spec.CIDRs) == 0 {
 		spec.Plaintext = false
 		return spec, false
@@ -155,6 +155,20 @@ func (r heldRevocation) remainingCallers(held, stored clientVersion) (_ intent.C
 		spec.Namespaces = remaining
 	}
 	return spec, true
+}
+
+// remainingCIDRs returns the held ranges that remain after the stored ones have changed from before to after. Of a range
+// that overlaps a revoked one, only the parts within after remain.
+func remainingCIDRs(held, before, after []string) []string {
+	revoked := without(before, after)
+	remaining := []string{}
+	for one := range slices.Chunk(held, 1) {
+		if len(intent.CommonCIDRs(one, revoked)) > 0 {
+			one = intent.CommonCIDRs(one, after)
+		}
+		remaining = append(remaining, without(one, remaining)...)
+	}
+	return remaining
 }
 
 // withNarrowedClients returns a held group without the access that the change c to the stored group has revoked.

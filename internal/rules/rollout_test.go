@@ -108,11 +108,20 @@ func TestRevocationOfHeldCIDR(t *testing.T) {
 		return putOp(service.Path+"/clients/c", &intent.ClientSpec{App: "c", CIDRs: cidrs}, nil)
 	}
 	const kept, revoked, added = "10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16"
-	s := mustApply(t, seededState(t), transaction(service, client(kept, revoked)))
-	s = mustApply(t, s, inWaves(client(kept, revoked, added)))
-	s = mustApply(t, s, transaction(client(kept, added)))
-	if got := s.BeforeRollouts().Get(client().Path).ClientSpec().CIDRs; !slices.Equal(got, []string{kept}) {
-		t.Errorf("the held client has the CIDRs %v", got)
+	type cidrs = []string
+	for name, test := range map[string]struct{ held, stored, remaining, want cidrs }{
+		"a removed range":             {cidrs{kept, revoked}, cidrs{kept, revoked, added}, cidrs{kept, added}, cidrs{kept}},
+		"a smaller range":             {cidrs{kept, revoked}, cidrs{kept, revoked, added}, cidrs{kept, "10.2.1.0/24", added}, cidrs{kept, "10.2.1.0/24"}},
+		"part of a held range":        {cidrs{"10.0.0.0/14"}, cidrs{kept, revoked, "10.9.0.0/16"}, cidrs{kept, "10.9.0.0/16"}, cidrs{kept}},
+		"a range around the held one": {cidrs{kept, revoked}, cidrs{"10.0.0.0/14"}, cidrs{"10.0.0.0/15"}, cidrs{kept}},
+		"a range that isn't held":     {cidrs{kept}, cidrs{revoked, added}, cidrs{added}, cidrs{kept}},
+	} {
+		s := mustApply(t, seededState(t), transaction(service, client(test.held...)))
+		s = mustApply(t, s, inWaves(client(test.stored...)))
+		s = mustApply(t, s, transaction(client(test.remaining...)))
+		if got := s.BeforeRollouts().Get(client().Path).ClientSpec().CIDRs; !slices.Equal(got, test.want) {
+			t.Errorf("%s: the held client has the CIDRs %v, want %v", name, got, test.want)
+		}
 	}
 }
 
@@ -187,6 +196,11 @@ func TestIsRevocation(t *testing.T) {
 		"a denied suffix instead of a path":      {ops{c, deny}, ops{rule("deny", v1.Deny, "*", "*admin")}, false},
 		"another namespace":                      {ops{inNamespaces("a", "b")}, ops{inNamespaces("a", "c")}, false},
 		"fewer CIDRs":                            {ops{fromCIDRs("10.1.0.0/16", "10.2.0.0/16")}, ops{fromCIDRs("10.1.0.0/16")}, true},
+		"a smaller CIDR":                         {ops{fromCIDRs("10.1.0.0/16")}, ops{fromCIDRs("10.1.2.0/24", "10.1.3.4/32")}, true},
+		"a smaller IPv6 CIDR":                    {ops{fromCIDRs("2001:db8::/32")}, ops{fromCIDRs("2001:db8:1::/48")}, true},
+		"a smaller CIDR under a DENY rule":       {ops{fromCIDRs("10.1.0.0/16"), deny}, ops{fromCIDRs("10.1.2.0/24")}, false},
+		"a larger CIDR":                          {ops{fromCIDRs("10.0.0.0/16")}, ops{fromCIDRs("10.0.0.0/8")}, false},
+		"a CIDR of the other IP family":          {ops{fromCIDRs("0.0.0.0/0")}, ops{fromCIDRs("2001:db8::/32")}, false},
 		"another CIDR":                           {ops{fromCIDRs("10.1.0.0/16")}, ops{fromCIDRs("10.2.0.0/16")}, false},
 		"the last CIDR":                          {ops{exposed, fromCIDRs("10.1.0.0/16")}, ops{remove(c)}, true},
 		"the last CIDR, without a limit":         {ops{exposed, fromCIDRs("10.1.0.0/16")}, ops{exposed, remove(c)}, false},

@@ -119,7 +119,7 @@ func (f *fault) isAmong(stored []fault) bool {
 	isStored := false
 	var calls []intent.CallSet
 	for _, other := range stored {
-		if other.Name == f.Name && other.subject == f.subject && slices.Equal(intent.CommonCIDRs(f.cidrs, other.cidrs), f.cidrs) {
+		if other.Name == f.Name && other.subject == f.subject && intent.CoversCIDRs(other.cidrs, f.cidrs) {
 			isStored = true
 			calls = append(calls, other.calls...)
 		}

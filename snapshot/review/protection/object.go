@@ -75,8 +75,22 @@ func enforcedPolicy(o *resource.Resource) *security.AuthorizationPolicy {
 
 // isRuleWithin reports whether rule differs from outer only by matching fewer sources, principals, addresses, methods or paths.
 func isRuleWithin(rule, outer *security.Rule) bool {
-	return proto.Equal(&security.Rule{When: rule.When}, &security.Rule{When: outer.When}) &&
+	return slices.EqualFunc(rule.When, outer.When, isConditionWithin) &&
 		areWithin(rule.From, outer.From, isSourceWithin) && areWithin(rule.To, outer.To, isOperationWithin)
+}
+
+func isConditionWithin(when, outer *security.Condition) bool {
+	rest := proto.CloneOf(when)
+	if when.Key == "remote.ip" && areAddressesWithin(when.Values, when.NotValues, outer.Values, outer.NotValues) {
+		rest.Values, rest.NotValues = outer.Values, outer.NotValues
+	}
+	return proto.Equal(rest, outer)
+}
+
+// areAddressesWithin reports whether the ranges some, without those in except, are within all, without those in allExcept.
+// An empty some or all matches every address.
+func areAddressesWithin(some, except, all, allExcept []string) bool {
+	return (len(all) == 0 || (len(some) > 0 && intent.CoversCIDRs(all, some))) && intent.CoversCIDRs(except, allExcept)
 }
 
 // areWithin reports whether each of some is within one of all. An empty list matches everything.
@@ -89,12 +103,14 @@ func areWithin[T any](some, all []T, isWithin func(inner, outer T) bool) bool {
 
 func isSourceWithin(from, outer *security.Rule_From) bool {
 	rest, all := proto.CloneOf(from.Source), outer.Source
-	for some, all := range map[*[]string][]string{
-		&rest.Principals: all.Principals, &rest.IpBlocks: all.IpBlocks, &rest.RemoteIpBlocks: all.RemoteIpBlocks,
-	} {
-		if len(*some) > 0 && sets.New(all...).HasAll(*some...) {
-			*some = all
-		}
+	if len(rest.Principals) > 0 && sets.New(all.Principals...).HasAll(rest.Principals...) {
+		rest.Principals = all.Principals
+	}
+	if areAddressesWithin(rest.IpBlocks, rest.NotIpBlocks, all.IpBlocks, all.NotIpBlocks) {
+		rest.IpBlocks, rest.NotIpBlocks = all.IpBlocks, all.NotIpBlocks
+	}
+	if areAddressesWithin(rest.RemoteIpBlocks, rest.NotRemoteIpBlocks, all.RemoteIpBlocks, all.NotRemoteIpBlocks) {
+		rest.RemoteIpBlocks, rest.NotRemoteIpBlocks = all.RemoteIpBlocks, all.NotRemoteIpBlocks
 	}
 	return proto.Equal(rest, all)
 }
