@@ -2,11 +2,8 @@ package field
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 )
-
-var dnsLabelRE = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`)
 
 // maxName is the maximum length of a DNS label.
 const maxName = 63
@@ -60,7 +57,7 @@ func CheckDNSLabel(s string) string {
 		return "must not be empty"
 	case len(s) > 63:
 		return fmt.Sprintf("must be at most 63 characters, but has %d", len(s))
-	case !dnsLabelRE.MatchString(s):
+	case strings.Trim(s, "-abcdefghijklmnopqrstuvwxyz0123456789") != "" || s[0] == '-' || s[len(s)-1] == '-':
 		return fmt.Sprintf("%q must be a DNS-1123 label: lower-case letters, digits and '-', starting and ending with a letter or digit", s)
 	}
 	return ""
