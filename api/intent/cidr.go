@@ -36,5 +36,6 @@ func CoversCIDRs(outer, inner []string) bool {
 func coversCIDR(outer, inner string) bool {
 	large, _ := netip.ParsePrefix(outer) // an invalid prefix overlaps nothing
 	small, _ := netip.ParsePrefix(inner)
-	return outer == inner || (large.Overlaps(small) && large.Bits() <= small.Bits())
+	isMapped := small.Addr().Is4In6() // a proxy or a network plugin may read it as an IPv4 range
+	return outer == inner || (!isMapped && large.Overlaps(small) && large.Bits() <= small.Bits())
 }

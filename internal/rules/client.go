@@ -85,9 +85,7 @@ func (c clientVersion) allowsNothing() bool {
 
 // isWithin reports whether replacing other with c is certain to allow no additional call to the service.
 func (c clientVersion) isWithin(other clientVersion) bool {
-	// A client's DENY rules also restrict the other clients with the same identity.
-	freesOthers := !c.covers(other, v1.Deny) && c.hasSiblingLike(other)
-	return !freesOthers && c.allowsNoMoreThan(other)
+	return !c.mayLiftDenial(other) && c.allowsNoMoreThan(other)
 }
 
 // allowsNoMoreThan is like [clientVersion.isWithin], but ignores the service's other clients.
@@ -95,37 +93,16 @@ func (c clientVersion) allowsNoMoreThan(other clientVersion) bool {
 	switch {
 	case c.allowsNothing():
 		return true
-	case !other.exists(), !c.hasOnlyCallersOf(other):
+	case !other.exists():
+		return false
+	case len(c.rules(v1.Allow)) == 0: // only its addresses admit callers
+		own, all := c.object().ClientSpec(), other.object().ClientSpec()
+		return own.Plaintext == all.Plaintext && intent.CoversCIDRs(all.CIDRs, own.CIDRs) && c.covers(other, v1.Deny)
+	case !c.hasOnlyCallersOf(other):
 		return false
 	}
 	keepsToken := len(c.object().ClientSpec().CIDRs) == 0 || other.coversRules(other.outsideRules(), c, c.outsideRules())
 	return keepsToken && other.covers(c, v1.Allow) && c.covers(other, v1.Deny)
-}
-
-// hasSiblingLike reports whether anything but c may admit the callers of other to the service's pods. other must exist.
-func (c clientVersion) hasSiblingLike(other clientVersion) bool {
-	service, client := c.state.Get(c.path.Service()), other.object()
-	if service == nil {
-		return false
-	}
-	admitsUndeclared := func(in *intent.Object) bool {
-		return intent.KeepsAllowPolicy(in) || (in != service && !intent.RestrictsCallers(in))
-	}
-	if slices.ContainsFunc(topology.PodServices(c.state, service), admitsUndeclared) || len(topology.SharedCIDRs(c.state, client)) > 0 {
-		return true
-	}
-	if len(client.ClientSpec().CIDRs) > 0 && !topology.HasPlacement(other.state, intent.ClientGroup(client), client.ClientSpec().App) {
-		return false // it has no callers in the mesh
-	}
-
-	wanted := other.state.ClientAccounts(client)
-	for sibling := range topology.OtherClientsOfPods(c.state, c.path) {
-		accounts := c.state.ClientAccounts(sibling)
-		if len(wanted) == 0 || len(accounts) == 0 || wanted[0].Name == accounts[0].Name {
-			return true
-		}
-	}
-	return false
 }
 
 // hasOnlyCallersOf reports whether c identifies the same callers as other, or some of them, and ends no later. Both must exist.

@@ -82,15 +82,21 @@ func (tx *txn) blockDeletedClients(ops []intent.Op) {
 // putWithoutAllowRules stores a deleted client again, with its identity and its DENY rules.
 func (tx *txn) putWithoutAllowRules(deleted clientVersion) {
 	old := deleted.object()
-	spec := *old.ClientSpec()
-	spec.Access = v1.AccessListed
-	spec.CIDRs = harmlessCIDRs(tx.next, old)
-	spec.Plaintext = spec.Plaintext && len(spec.CIDRs) > 0
-	spec.Normalize()
+	spec := blockedSpec(tx.next, old)
 	tx.applyPut(intent.Op{Path: old.Path, Object: &intent.Object{Metadata: old.Metadata, Spec: &spec}}, nil)
 	for rule := range deleted.state.ListStored(intent.KindClientRule, old.Path) {
 		if rule.ClientRuleSpec().Action == v1.Deny {
 			tx.Put(rule)
 		}
 	}
+}
+
+// blockedSpec returns the spec with which a client that has no ALLOW rule admits nobody new in st.
+func blockedSpec(st *state.State, client *intent.Object) intent.ClientSpec {
+	spec := *client.ClientSpec()
+	spec.Access = v1.AccessListed
+	spec.CIDRs = harmlessCIDRs(st, client)
+	spec.Plaintext = spec.Plaintext && len(spec.CIDRs) > 0
+	spec.Normalize()
+	return spec
 }

@@ -118,16 +118,22 @@ func (r heldRevocation) restrict(p, revoked intent.Path) {
 	}
 
 	callers, hasCallers := r.remainingCallers(original, limit)
-	rules := original.rules(v1.Deny)
+	denials := original.rules(v1.Deny)
 	for _, rule := range limit.rules(v1.Deny) {
-		if !containsRule(rules, rule) {
-			rules = append(rules, rule)
+		if !containsRule(denials, rule) {
+			denials = append(denials, rule)
 		}
 	}
+	rules := denials
 	if hasCallers {
-		rules = append(original.commonRules(original.outsideRules(), limit.outsideRules()), rules...)
+		rules = append(original.commonRules(original.outsideRules(), limit.outsideRules()), denials...)
 	}
 	r.held.putClient(original, callers, rules)
+
+	// One client can't allow calls for fewer callers than it denies calls for, so it then allows none.
+	if result.mayLiftDenial(original) {
+		r.held.putClient(original, blockedSpec(r.held.next, original.object()), denials)
+	}
 }
 
 // remainingCallers returns the spec of a held client without the namespaces and CIDRs that were revoked from the stored

@@ -125,6 +125,34 @@ func TestRevocationOfHeldCIDR(t *testing.T) {
 	}
 }
 
+// TestRevocationKeepsHeldDenial narrows a client whose held DENY rule also limits a held client with the same callers.
+func TestRevocationKeepsHeldDenial(t *testing.T) {
+	service := serviceOp("x")
+	client := func(name string, spec intent.ClientSpec) intent.Op {
+		spec.App = name
+		op := putOp(service.Path+"/clients/"+intent.Path(name), &spec, nil)
+		op.Object.Normalize()
+		return op
+	}
+	denial := &v1.ClientRuleSpec{Action: v1.Deny, Methods: []string{"*"}, Paths: []string{"/admin"}}
+	deny := putOp(service.Path+"/clients/a/rules/deny", denial, nil)
+	for name, test := range map[string]struct{ all, some intent.ClientSpec }{
+		"CIDRs":      {intent.ClientSpec{CIDRs: []string{"10.0.0.0/16"}}, intent.ClientSpec{CIDRs: []string{"10.0.1.0/24"}}},
+		"namespaces": {intent.ClientSpec{Namespaces: []string{"one", "two"}}, intent.ClientSpec{Namespaces: []string{"one"}}},
+	} {
+		a, b := client("a", test.all), client("b", test.all)
+		s := mustApply(t, seededState(t), transaction(service, a, deny, b))
+		s = mustApply(t, s, inWaves(deleteOp(deny.Path), deleteOp(b.Path)))
+		held := clientVersion{mustApply(t, s, transaction(client("a", test.some))).BeforeRollouts(), a.Path}
+
+		want := *a.Object.ClientSpec()
+		want.Access = v1.AccessListed
+		if got := held.object().ClientSpec(); !intent.IsSameEncoded(got, &want) || len(held.rules(v1.Allow)) > 0 || !containsRule(held.rules(v1.Deny), denial) {
+			t.Errorf("%s: the held client is %+v, allows %v and denies %v", name, got, held.rules(v1.Allow), held.rules(v1.Deny))
+		}
+	}
+}
+
 func TestCanceledChangeMayBeRepeated(t *testing.T) {
 	started := mustApply(t, seededState(t), inWaves(serviceOp("x")))
 	for action, isRejected := range map[waves.Action]bool{waves.Abort: true, waves.Cancel: false} {
@@ -177,6 +205,9 @@ func TestIsRevocation(t *testing.T) {
 	open.Object.ServiceSpec().Authorization = v1.AuthorizeOpen
 	exposed.Object.ServiceSpec().Expose = &v1.Expose{Hosts: []string{"x.example.com"}}
 	moved.Object.GroupSpec().Namespace = "moved"
+	noProxy, deniedRange := serviceOp("x"), fromCIDRs("10.1.5.0/24")
+	noProxy.Object.ServiceSpec().Mesh, noProxy.Object.ServiceSpec().Authorization = v1.MeshNoProxy, v1.AuthorizeClients
+	wideRange, narrowRange := client("d", intent.ClientSpec{CIDRs: []string{"10.1.0.0/16"}}), client("d", intent.ClientSpec{CIDRs: []string{"10.1.1.0/24"}})
 	type ops = []intent.Op
 	for name, test := range map[string]struct {
 		before, write ops
@@ -201,6 +232,13 @@ func TestIsRevocation(t *testing.T) {
 		"a smaller CIDR under a DENY rule":       {ops{fromCIDRs("10.1.0.0/16"), deny}, ops{fromCIDRs("10.1.2.0/24")}, false},
 		"a larger CIDR":                          {ops{fromCIDRs("10.0.0.0/16")}, ops{fromCIDRs("10.0.0.0/8")}, false},
 		"a CIDR of the other IP family":          {ops{fromCIDRs("0.0.0.0/0")}, ops{fromCIDRs("2001:db8::/32")}, false},
+		"an IPv4-mapped CIDR":                    {ops{fromCIDRs("::/0")}, ops{fromCIDRs("::ffff:10.0.0.0/104")}, false},
+		"a smaller CIDR beside a denied one":     {ops{deniedRange, deny, wideRange}, ops{narrowRange}, true},
+		"the same, without a proxy":              {ops{noProxy, deniedRange, deny, wideRange}, ops{narrowRange}, false},
+		"a client with a partly shared range":    {ops{fromCIDRs("10.0.0.0/8"), deny, wideRange}, ops{remove(c)}, true},
+		"a blocked client without its range":     {ops{deniedRange, deny, wideRange}, ops{client("c", intent.ClientSpec{Access: v1.AccessListed})}, false},
+		"a blocked client with another account":  {ops{as("c", "a"), deny, as("d", "a")}, ops{client("c", intent.ClientSpec{ServiceAccount: "b", Access: v1.AccessListed})}, false},
+		"a blocked range without its DENY rule":  {ops{deniedRange, deny}, ops{client("c", intent.ClientSpec{CIDRs: []string{"10.1.5.0/24"}, Access: v1.AccessListed}), remove(deny)}, false},
 		"another CIDR":                           {ops{fromCIDRs("10.1.0.0/16")}, ops{fromCIDRs("10.2.0.0/16")}, false},
 		"the last CIDR":                          {ops{exposed, fromCIDRs("10.1.0.0/16")}, ops{remove(c)}, true},
 		"the last CIDR, without a limit":         {ops{exposed, fromCIDRs("10.1.0.0/16")}, ops{exposed, remove(c)}, false},

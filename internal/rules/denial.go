@@ -1,0 +1,78 @@
+package rules
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
+)
+
+// mayLiftDenial reports whether replacing other with c may free a caller from a DENY rule. A client's DENY rules also
+// restrict the other clients with the same identity or addresses, so even a client that allows less can do that.
+func (c clientVersion) mayLiftDenial(other clientVersion) bool {
+	return other.exists() && ((!c.keepsDenials(other) && c.hasSiblingLike(other)) || c.leavesClosedRange(other))
+}
+
+// keepsDenials reports whether c has the DENY rules of other, for the same identity and for the addresses that other clients admit.
+func (c clientVersion) keepsDenials(other clientVersion) bool {
+	if len(other.rules(v1.Deny)) == 0 {
+		return true
+	}
+	if !c.covers(other, v1.Deny) || !c.exists() {
+		return false
+	}
+
+	replaced := *other.object()
+	replaced.Path = c.path
+	own, all := *c.object().ClientSpec(), replaced.ClientSpec()
+	keepsAddresses := intent.CoversCIDRs(own.CIDRs, harmlessCIDRs(c.state, &replaced))
+	if len(own.CIDRs) == 0 {
+		own.Plaintext = all.Plaintext
+	}
+	own.Access, own.Until, own.CIDRs = all.Access, all.Until, all.CIDRs
+	return keepsAddresses && intent.IsSameEncoded(&own, all)
+}
+
+// leavesClosedRange reports whether c allows calls from a part of a range that other may have had a port closed for. A
+// NetworkPolicy closes a denied port for each whole range that overlaps the denied one.
+func (c clientVersion) leavesClosedRange(other clientVersion) bool {
+	ranges := other.object().ClientSpec().CIDRs
+	if !c.exists() || len(c.rules(v1.Allow)) == 0 || isSubset(c.object().ClientSpec().CIDRs, ranges) {
+		return false
+	}
+	for sibling := range topology.OtherClientsOfPods(c.state, c.path) {
+		closesPorts := !c.state.Get(sibling.Path.Service()).ServiceSpec().HasSidecar() &&
+			len(topology.RulesOfClient(c.state, sibling.Path, v1.Deny)) > 0
+		if closesPorts && len(intent.CommonCIDRs(ranges, sibling.ClientSpec().CIDRs)) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// hasSiblingLike reports whether anything but c may admit the callers of other to the service's pods. other must exist.
+func (c clientVersion) hasSiblingLike(other clientVersion) bool {
+	service, client := c.state.Get(c.path.Service()), other.object()
+	if service == nil {
+		return false
+	}
+	admitsUndeclared := func(in *intent.Object) bool {
+		return intent.KeepsAllowPolicy(in) || (in != service && !intent.RestrictsCallers(in))
+	}
+	if slices.ContainsFunc(topology.PodServices(c.state, service), admitsUndeclared) || len(topology.SharedCIDRs(c.state, client)) > 0 {
+		return true
+	}
+	if len(client.ClientSpec().CIDRs) > 0 && !topology.HasPlacement(other.state, intent.ClientGroup(client), client.ClientSpec().App) {
+		return false // it has no callers in the mesh
+	}
+
+	wanted := other.state.ClientAccounts(client)
+	for sibling := range topology.OtherClientsOfPods(c.state, c.path) {
+		accounts := c.state.ClientAccounts(sibling)
+		if len(wanted) == 0 || len(accounts) == 0 || wanted[0].Name == accounts[0].Name {
+			return true
+		}
+	}
+	return false
+}
