@@ -64,9 +64,13 @@ func coversAll(outer, inner []string, covers func(outer, inner string) bool) boo
 // impliesAll reports whether a call that meets all given conditions also meets the required conditions.
 func impliesAll(given, required []v1.Condition) bool {
 	return !slices.ContainsFunc(required, func(r v1.Condition) bool {
+		covers := coversPattern
+		if strings.HasSuffix(r.Key, ".ip") {
+			covers = coversCIDR
+		}
 		return !slices.ContainsFunc(given, func(g v1.Condition) bool {
 			excludesAsMuch := !slices.ContainsFunc(r.NotValues, func(value string) bool { return !slices.Contains(g.NotValues, value) })
-			return g.Key == r.Key && excludesAsMuch && coversAll(r.Values, g.Values, coversPattern)
+			return g.Key == r.Key && excludesAsMuch && coversAll(r.Values, g.Values, covers)
 		})
 	})
 }

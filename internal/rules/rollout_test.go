@@ -198,6 +198,9 @@ func TestIsRevocation(t *testing.T) {
 	team := func(values ...string) intent.Op {
 		return limited(func(r *v1.ClientRuleSpec) { r.When = []v1.Condition{{Key: "request.headers[x-team]", Values: values}} })
 	}
+	from := func(cidr string) intent.Op {
+		return limited(func(r *v1.ClientRuleSpec) { r.When = []v1.Condition{{Key: "source.ip", Values: []string{cidr}}} })
+	}
 	inNamespaces := func(names ...string) intent.Op { return client("c", intent.ClientSpec{Namespaces: names}) }
 	fromCIDRs := func(cidrs ...string) intent.Op { return client("c", intent.ClientSpec{CIDRs: cidrs}) }
 	as := func(name, account string) intent.Op { return client(name, intent.ClientSpec{ServiceAccount: account}) }
@@ -222,6 +225,8 @@ func TestIsRevocation(t *testing.T) {
 		"a path outside the prefix":              {ops{c, read}, ops{rule("read", v1.Allow, "GET", "/a/*", "/c")}, false},
 		"fewer values of a condition":            {ops{c, team("a", "b")}, ops{team("a")}, true},
 		"another value of a condition":           {ops{c, team("a")}, ops{team("b")}, false},
+		"a smaller range in a condition":         {ops{c, from("10.1.0.0/16")}, ops{from("10.1.2.0/24")}, true},
+		"a larger range in a condition":          {ops{c, from("10.1.0.0/16")}, ops{from("10.0.0.0/8")}, false},
 		"no condition":                           {ops{c, team("a")}, ops{limited(func(*v1.ClientRuleSpec) {})}, false},
 		"a shorter denied path":                  {ops{c, rule("deny", v1.Deny, "*", "/admin/users")}, ops{deny}, true},
 		"a denied suffix instead of a path":      {ops{c, deny}, ops{rule("deny", v1.Deny, "*", "*admin")}, false},
