@@ -71,6 +71,14 @@ func (c *clinic) awaitStored(text string) {
 	})
 }
 
+// stopHub returns once the agent has handled the hub's last reading of the time, which would undo a later jump of its clock.
+func (c *clinic) stopHub(a *Agent) {
+	c.hub.stop()
+	for range cap(a.renewer.wake) + 1 { // the last send waits until the renewer is between two checks
+		a.renewer.wake <- struct{}{}
+	}
+}
+
 // restart starts the agent again with another clock, and checks the first configuration that it serves.
 func (c *clinic) restart(a *Agent, skew time.Duration, want string) *Agent {
 	c.t.Helper()
@@ -112,8 +120,11 @@ func TestAccessEndsByHubClock(t *testing.T) {
 			c := newClinic(t)
 			c.skew.Store(int64(skew))
 			a := c.startInSync(c.config, c.hub)
-			c.awaitStored(map[string]string{"ahead": `:17280000,"passed":[]`, "behind": `:-1727999`}[name])
-			c.hub.stop()
+			c.awaitStored(map[string]string{"ahead": `:1728000`, "behind": `:-1727999`}[name]) // the last digit varies with the latency
+			if name == "ahead" {
+				c.awaitStored(`"passed":[]`)
+			}
+			c.stopHub(a)
 			c.awaitAdmitted(a, "auditor vendor ward")
 			c.skew.Store(int64(skew + 8*day))
 			c.awaitAdmitted(a, "auditor ward")
@@ -141,7 +152,7 @@ func TestClockJumpsAhead(t *testing.T) {
 func TestInstallerGetsEndedPolicy(t *testing.T) {
 	c := newClinic(t)
 	a := c.startInSync(withKubernetes(t, c.config), c.hub)
-	c.hub.stop()
+	c.stopHub(a)
 	in := &installation{changed: make(chan struct{}), desired: ownVersion(a)}
 	first, err := in.Fetch(t.Context(), "")
 	if err != nil {
