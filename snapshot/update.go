@@ -32,6 +32,8 @@ type clusterUpdate struct {
 	units   []*unitUpdate
 	record  *recordUpdate // nil unless the cluster's record was written
 
+	firstUnits [4]*unitUpdate // the initial storage of units, because most changes affect few units on a cluster
+
 	clusterProgress
 }
 
@@ -82,6 +84,7 @@ func (u *update) planStage(from *builder, stage *diff.Diff) {
 		c := u.clusters[cluster]
 		if c == nil {
 			c = &clusterUpdate{cluster: cluster, from: from}
+			c.units = c.firstUnits[:0]
 			u.clusters[cluster] = c
 			u.todo = append(u.todo, c)
 		}
