@@ -160,7 +160,7 @@ func (s CallSet) forUsers(users []v1.User) (sets []CallSet) {
 		set := s
 		set.When = append(slices.Clone(s.When), v1.Condition{Key: "issuer", Values: []string{u.Issuer}})
 		for _, claim := range slices.Sorted(maps.Keys(u.Claims)) {
-			set.When = append(set.When, v1.Condition{Key: "claim " + claim, Values: u.Claims[claim]})
+			set.When = append(set.When, v1.Condition{Key: "claims[" + claim + "]", Values: u.Claims[claim]})
 		}
 		for _, set.Users = range eachAlone(u.Subjects) {
 			sets = append(sets, set)

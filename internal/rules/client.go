@@ -57,9 +57,22 @@ func (c clientVersion) outsideRules() []*v1.ClientRuleSpec {
 	return []*v1.ClientRuleSpec{rule}
 }
 
-// calls returns the calls to the client's service that rules match.
-func (c clientVersion) calls(rules ...*v1.ClientRuleSpec) []intent.CallSet {
-	return topology.CallsOf(c.state, c.path.Service(), rules...)
+// calls returns the calls to the client's service that rules match. Without a sidecar, an ALLOW rule with methods or
+// paths opens only the ports that it lists, so one that lists none doesn't cover one that does.
+func (c clientVersion) calls(rules ...*v1.ClientRuleSpec) (sets []intent.CallSet) {
+	service := c.state.Get(c.path.Service())
+	if service == nil || service.ServiceSpec().HasSidecar() {
+		return topology.CallsOf(c.state, c.path.Service(), rules...)
+	}
+	for _, rule := range rules {
+		for _, set := range topology.CallsOf(c.state, service.Path, rule) {
+			if rule.Action == v1.Allow && len(set.Ports) == 0 && len(set.Methods)+len(set.Paths) > 0 {
+				set.Ports = []string{"none"}
+			}
+			sets = append(sets, set)
+		}
+	}
+	return sets
 }
 
 // covers reports whether c's rules with the given action match each call that the same rules of other match.

@@ -41,6 +41,11 @@ func (c clientVersion) leavesClosedRange(other clientVersion) bool {
 	if !c.exists() || len(c.rules(v1.Allow)) == 0 || isSubset(c.object().ClientSpec().CIDRs, ranges) {
 		return false
 	}
+	return c.hasSiblingThatCloses(ranges) || other.hasSiblingThatCloses(ranges)
+}
+
+// hasSiblingThatCloses reports whether another client's DENY rules may close a port for one of ranges.
+func (c clientVersion) hasSiblingThatCloses(ranges []string) bool {
 	for sibling := range topology.OtherClientsOfPods(c.state, c.path) {
 		closesPorts := !c.state.Get(sibling.Path.Service()).ServiceSpec().HasSidecar() &&
 			len(topology.RulesOfClient(c.state, sibling.Path, v1.Deny)) > 0
@@ -71,6 +76,12 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 	for sibling := range topology.OtherClientsOfPods(c.state, c.path) {
 		accounts := c.state.ClientAccounts(sibling)
 		if len(wanted) == 0 || len(accounts) == 0 || wanted[0].Name == accounts[0].Name {
+			return true
+		}
+
+		// A NetworkPolicy identifies callers by their labels.
+		hasNoProxy := !service.ServiceSpec().HasSidecar()
+		if hasNoProxy && intent.AreNestedLabels(other.state.PodLabels(client), c.state.PodLabels(sibling)) {
 			return true
 		}
 	}
