@@ -1,7 +1,6 @@
 package intentapi_test
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -16,9 +15,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/internal/admin"
-	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/rules"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
@@ -64,7 +61,7 @@ func BenchmarkServe(b *testing.B) {
 
 // inMemory returns an API whose store persists nothing.
 func inMemory(b testing.TB) *intentapi.API {
-	m := &memory{state: state.New()}
+	m := memory{fleettest.NewMemoryStore()}
 	var unused struct { // not used by writes
 		backups
 		members
@@ -90,17 +87,9 @@ type (
 	members = admin.Members
 )
 
-// memory is a store that applies commands, but persists nothing.
-type memory struct {
-	rest.Store // for the methods that the benchmark doesn't use
-	state      *state.State
-}
+// memory is a store that applies writes, but persists nothing.
+type memory struct{ *fleettest.MemoryStore }
 
-func (m *memory) State() *state.State { return m.state }
-func (m *memory) Ready() error        { return nil }
-
-func (m *memory) Propose(_ context.Context, c rules.Command) (rules.Result, error) {
-	next, result, err := rules.Apply(m.state, c)
-	m.state = next
-	return result, err
-}
+func (memory) Ready() error     { return nil }
+func (memory) Available() error { return nil }
+func (memory) CutOff() error    { return nil }

@@ -212,7 +212,7 @@ func TestWriteDoesNotPayForOtherRollouts(t *testing.T) {
 func BenchmarkWriteBesideRollouts(b *testing.B) {
 	for _, groups := range []int{1, 1000} {
 		b.Run(fmt.Sprint("groups=", groups), func(b *testing.B) {
-			write := startWaitingRollouts(b, groups, 0)
+			write := startWaitingRollouts(b, groups, 1)
 			b.ReportAllocs()
 			for b.Loop() {
 				write()
