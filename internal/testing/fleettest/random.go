@@ -154,7 +154,11 @@ func (b *FleetBuilder) children(p intent.Path, spec *v1.ServiceSpec) {
 	for _, name := range b.some("clients", "one", "ONE", "two-"+strings.Repeat("long-", 11)+"name") {
 		client := p + "/clients/" + intent.Path(name)
 		base := &intent.ClientSpec{App: "web", Labels: map[string]string{"app": "web"}, Namespaces: []string{}, CIDRs: []string{}}
-		b.put(client, fill(b, client, base, clientFields), nil)
+		filled := fill(b, client, base, clientFields)
+		if canEnd := !b.hasAmbient && spec.HasSidecar() && spec.RestrictsCallers(); !canEnd {
+			filled.Until = ""
+		}
+		b.put(client, filled, nil)
 		for _, name := range b.some("client rules", "x", "y") {
 			rule := client + "/rules/" + intent.Path(name)
 			base := &v1.ClientRuleSpec{Action: v1.Allow, Paths: []string{"*"}, Methods: []string{"*"}}
@@ -220,7 +224,8 @@ func (b *FleetBuilder) some(label string, of ...string) []string {
 }
 
 // optionalField sets one field of an intent, and any other fields that are required to make it valid. When you
-// add a field to an intent kind, add an entry to that kind's table.
+// add a field to an intent kind, set it in an entry of that kind's table. A new entry or roll changes the fleet of
+// every seed, including the seeds that tests list because they found a bug.
 type optionalField[S intent.Spec] struct {
 	name string
 	odds int
