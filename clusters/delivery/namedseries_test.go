@@ -74,6 +74,11 @@ func (c *reportingChain) report(names, selector string, edit func(*intent.Worklo
 	c.editWorkload = nil
 }
 
+// copyOfRecord returns a deep copy of a cluster's spec, because the snapshot cache may be reading the stored one.
+func (c *reportingChain) copyOfRecord(cluster intent.Path) *v1.ClusterSpec {
+	return fleettest.CopySpec(cluster, c.State().Get(cluster).ClusterSpec())
+}
+
 func removePods(w *intent.WorkloadFacts)    { w.Pods, w.HasReadyPod = nil, false }
 func failPods(w *intent.WorkloadFacts)      { w.HasReadyPod = false }
 func changeAccount(w *intent.WorkloadFacts) { w.Pods[0].ServiceAccount = "other" }
@@ -301,9 +306,9 @@ func TestCauses(t *testing.T) {
 			cause: func(c *reportingChain) {
 				c.report(centers, service, removePods)
 				for i := range fleettest.DataCenters {
-					record := *c.State().Get(fleettest.DataCenterPath(i)).ClusterSpec()
+					record := c.copyOfRecord(fleettest.DataCenterPath(i))
 					record.Planned = true
-					c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(i), &record, "tier", "dc"))
+					c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(i), record, "tier", "dc"))
 				}
 			},
 			reason: "NoConnection",
@@ -447,9 +452,9 @@ func TestGatewaySeries(t *testing.T) {
 		c.probe(shops, "dc-0", intent.ProbeNoConnection)
 	}
 	editRecord := func(c *reportingChain, edit func(*v1.ClusterSpec)) {
-		record := *c.State().Get(fleettest.DataCenterPath(0)).ClusterSpec()
-		edit(&record)
-		c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(0), &record, "tier", "dc"))
+		record := c.copyOfRecord(fleettest.DataCenterPath(0))
+		edit(record)
+		c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(0), record, "tier", "dc"))
 	}
 
 	for name, test := range map[string]struct {
@@ -527,10 +532,10 @@ func TestOutagesAtIngress(t *testing.T) {
 	for _, isPlacedAsApp := range []bool{false, true} {
 		c := newReportingChain(t, 1)
 		for i := range fleettest.DataCenters {
-			record := *c.State().Get(fleettest.DataCenterPath(i)).ClusterSpec()
+			record := c.copyOfRecord(fleettest.DataCenterPath(i))
 			ingress := v1.Gateway{Name: "ingressgateway", Role: v1.Ingress, Addresses: record.Gateways[0].Addresses}
 			record.Gateways = append(slices.Clone(record.Gateways), ingress)
-			c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(i), &record, "tier", "dc"))
+			c.MustApply(t, fleettest.PutOp(t, fleettest.DataCenterPath(i), record, "tier", "dc"))
 		}
 		spec := fleettest.ChainServiceSpec("central-0")
 		spec.Expose = &v1.Expose{Hosts: []string{"shop.example"}, TLS: &v1.Certificates{CredentialName: "shop"}}
