@@ -103,7 +103,7 @@ func (c *comparison) compareCall(key callKey) []response.CallChange {
 	before, after := c.before, c.after
 	call := callVersions{comparison: c, key: key, old: before.calls[key], next: after.calls[key]}
 	intentFields := sync.OnceValue(call.changedIntentFields)
-	atPods := sync.OnceValue(call.changedPodSettings)
+	podChanges := sync.OnceValue(call.changedPodSettings)
 	var out []response.CallChange
 	type changeKey struct {
 		effect                            response.CallEffect
@@ -133,10 +133,11 @@ func (c *comparison) compareCall(key callKey) []response.CallChange {
 		v := c.groups.seenFrom(cmp.Or(call.next, call.old).division, cluster)
 		change, differs := compareWays(previous, current, v)
 		if isListed && mayBePossible(&previous) && mayBePossible(&current) && change.Effect == response.CallsDiffer {
+			atPods := call.podChangeOn(&current, podChanges())
 			change.Fields = sorted.Unique(slices.Concat(
-				intentFields(), atPods().fields, call.changedRouteFields(&previous, &current), call.changedClusterFields(&current, v)))
-			change.Now = append(change.Now, atPods().now...)
-			change.Before = append(change.Before, atPods().before...)
+				intentFields(), atPods.fields, call.changedRouteFields(&previous, &current), call.changedClusterFields(&current, v)))
+			change.Now = append(change.Now, atPods.now...)
+			change.Before = append(change.Before, atPods.before...)
 			differs = len(change.Fields)+len(change.Now)+len(change.Before) > 0
 		}
 		if !isListed && current.Possible && from.Kind == response.NodeApp {

@@ -72,6 +72,30 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+// TestComparePathFilterOnOneServer adds a path rule that only c0 needs. The callers on c1 reach only their own cluster.
+func TestComparePathFilterOnOneServer(t *testing.T) {
+	store, in := fleettest.Clusters(t, 2), fleettest.ServicePath(0, 0)
+	group := fleettest.GroupSpec("shop", 0, 0)
+	group.Placements[0].Clusters = fleettest.ClusterRefs(0, 1)
+	group.Placements = append(group.Placements, intent.Placement{App: "other", Clusters: fleettest.ClusterRefs(0, 1)})
+	other := fleettest.ClientSpec()
+	other.App, other.ServiceAccount, other.Labels = "other", "other", map[string]string{"app": "other"}
+	store.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), group), fleettest.PutOp(t, in, fleettest.ServiceSpec(0)),
+		fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()), fleettest.PutOp(t, in+"/clients/other", other))
+
+	old, next, changes := store.MustChange(t, fleettest.PutOp(t, in+"/clients/c/rules/ap", fleettest.ClientRuleSpec("GET")))
+	var got []string
+	for _, c := range must(Compare(t.Context(), old, next, changes, nil)) {
+		if c.From.Name == "other" {
+			got = append(got, c.Text)
+		}
+	}
+	want := []string{"p/g0/other (c0) -> svc0.shop.mesh.internal:8080. Now: " + encodedSlashRefused}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
 // TestCompareIdentities checks that calls are distinguished in the same way as proxies distinguish them: by
 // identity for access, and by namespace and label for routes.
 func TestCompareIdentities(t *testing.T) {

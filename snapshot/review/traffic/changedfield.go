@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"iter"
 	"reflect"
 	"slices"
 	"strings"
@@ -194,13 +195,9 @@ func (c callVersions) changedClusterFields(w *response.Way, v viewpoint) (fields
 	if spec, isService := c.next.unit.Spec.(*v1.ServiceSpec); isService && !spec.IsInMesh() {
 		entrance = v1.Ingress
 	}
-	for _, route := range w.Routes {
-		for _, share := range route.Shares {
-			for _, server := range slices.Concat(share.Clusters...) {
-				if record, isChanged := c.fleet.changedRecords[server]; isChanged && server != v.caller {
-					add(server, slices.Concat(record.general, record.gateways[entrance]))
-				}
-			}
+	for server := range serversOf(w) {
+		if record, isChanged := c.fleet.changedRecords[server]; isChanged && server != v.caller {
+			add(server, slices.Concat(record.general, record.gateways[entrance]))
 		}
 	}
 
@@ -208,6 +205,21 @@ func (c callVersions) changedClusterFields(w *response.Way, v viewpoint) (fields
 		fields = append(fields, field+" of "+v.words(sorted.Unique(clusters[field])))
 	}
 	return fields
+}
+
+// serversOf yields the names of the clusters to which the routes of w lead. It may repeat a name.
+func serversOf(w *response.Way) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, route := range w.Routes {
+			for _, share := range route.Shares {
+				for _, server := range slices.Concat(share.Clusters...) {
+					if !yield(server) {
+						return
+					}
+				}
+			}
+		}
+	}
 }
 
 // A recordChange holds the changed fields of a cluster record.

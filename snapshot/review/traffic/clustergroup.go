@@ -113,14 +113,7 @@ func appendWayTexts(texts []string, way *response.Way) []string {
 	for _, access := range way.Access {
 		texts = append(texts, access.Clusters...)
 	}
-	for _, route := range way.Routes {
-		for _, share := range route.Shares {
-			for _, together := range share.Clusters {
-				texts = append(texts, together...)
-			}
-		}
-	}
-	return texts
+	return slices.AppendSeq(texts, serversOf(way))
 }
 
 // effectTexts is like graphTexts, for the fields that [AddEffects] sets.

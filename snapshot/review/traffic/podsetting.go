@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
@@ -49,35 +51,62 @@ func (s *graphBuilder) podSettingsOf(service *intent.Object, port int, cluster i
 // A podChange describes what a change to [podSettings] means for a call, in the terms of a [response.CallChange].
 type podChange struct{ now, before, fields []string }
 
-// changedPodSettings returns the changes to the called pods that neither the call's service nor its client states.
-func (c callVersions) changedPodSettings() (change podChange) {
+// changedPodSettings returns the changes to the service's pods that neither the call's service nor its client states, by the
+// name of the representative of their cluster.
+func (c callVersions) changedPodSettings() map[string]podChange {
 	old, next := c.old.unit, c.next.unit
 	if next.Kind() != intent.KindService || !old.ServiceSpec().HasSidecar() || !next.ServiceSpec().HasSidecar() {
-		return change
-	}
-	add := func(before, after bool, text string) {
-		if after && !before && !slices.Contains(change.now, text) {
-			change.now = append(change.now, text)
-		} else if before && !after && !slices.Contains(change.before, text) {
-			change.before = append(change.before, text)
-		}
+		return nil
 	}
 
+	changes := map[string]podChange{}
 	client := c.next.caller.Client
 	hasSameRules := client == "" || (c.before.state.Get(client) != nil && c.isSameClient(client))
 	oldServers := topology.ServerClusters(c.before.state, old)
 	for _, cluster := range c.next.division.among(topology.ServerClusters(c.after.state, next)) {
-		if _, wasServer := slices.BinarySearch(oldServers, cluster); !wasServer {
+		if !contains(oldServers, cluster) {
 			continue
 		}
 		before, after := c.before.podSettingsOf(old, c.key.port, cluster), c.after.podSettingsOf(next, c.key.port, cluster)
+		var change podChange
 		if hasSameRules {
-			add(before.filtersPaths, after.filtersPaths, encodedSlashRefused)
+			change.add(before.filtersPaths, after.filtersPaths, encodedSlashRefused)
 		}
-		add(before.otherJWT != nil, after.otherJWT != nil, otherTokensRefused)
+		change.add(before.otherJWT != nil, after.otherJWT != nil, otherTokensRefused)
 		if before.otherJWT != nil && after.otherJWT != nil && !reflect.DeepEqual(before.otherJWT, after.otherJWT) {
 			change.fields = []string{otherJWTField}
 		}
+		if len(change.now)+len(change.before)+len(change.fields) > 0 {
+			changes[cluster.ClusterName()] = change
+		}
 	}
-	return change
+	return changes
+}
+
+// add records text if it is true only before the write, or only after it.
+func (p *podChange) add(before, after bool, text string) {
+	if after && !before {
+		p.now = append(p.now, text)
+	} else if before && !after {
+		p.before = append(p.before, text)
+	}
+}
+
+// podChangeOn unites those of changes that are on the clusters to which w leads, or all of them if w names no cluster.
+func (c callVersions) podChangeOn(w *response.Way, changes map[string]podChange) (all podChange) {
+	if len(changes) == 0 {
+		return all
+	}
+	isReached := map[string]bool{}
+	for server := range serversOf(w) {
+		isReached[c.next.division.representative[server]] = true
+	}
+	for server, change := range changes {
+		if len(isReached) == 0 || isReached[server] {
+			all.now = append(all.now, change.now...)
+			all.before = append(all.before, change.before...)
+			all.fields = append(all.fields, change.fields...)
+		}
+	}
+	return podChange{sorted.Unique(all.now), sorted.Unique(all.before), sorted.Unique(all.fields)}
 }
