@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"iter"
+	"slices"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -205,16 +206,21 @@ func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
 		checkSidecar(t, r.Namespace, spec, resources)
 	}
 	for i := range resources {
-		if in := f.state.Get(resources[i].Origins[0].Service()); in != nil {
-			checkService(t, in.ServiceSpec(), &resources[i])
+		if f.state.Get(resources[i].Origins[0].Service()) != nil {
+			checkService(t, f.state, &resources[i])
 		}
 	}
 }
 
-// checkService checks that no Istio objects are generated for a service outside the mesh.
-func checkService(t testing.TB, spec *v1.ServiceSpec, r *resource.Config) {
+// checkService checks that no Istio objects are generated for a service outside the mesh. Such a service may
+// still be an origin of the policy of another service that selects its pods.
+func checkService(t testing.TB, st *state.State, r *resource.Config) {
 	t.Helper()
-	if !spec.IsInMesh() && r.Type.IsXDS() {
+	isInMesh := func(origin intent.Path) bool {
+		service := st.Get(origin.Service())
+		return service != nil && service.ServiceSpec().IsInMesh()
+	}
+	if !slices.ContainsFunc(r.Origins, isInMesh) && r.Type.IsXDS() {
 		t.Errorf("%s %s is an object of Istio for a service without a mesh", r.Type.Kind, r.Name)
 	}
 	if r.Type.ID == resource.NetworkPolicy {
