@@ -96,6 +96,21 @@ func TestRandomEditsOpenNothing(t *testing.T) {
 	}
 }
 
+// TestBlockingNeedsNoApprover deletes clients that stay in their service, blocked: one has DENY rules, and one hides a group-wide client.
+func TestBlockingNeedsNoApprover(t *testing.T) {
+	for _, authorization := range []string{"clients", "audit", "open"} {
+		t.Run(authorization, func(t *testing.T) {
+			h := hospital{
+				"records":    "authorization: " + authorization + ",",
+				"reports":    "{name: reports, project: billing, group: prod, deny: [{ports: [8080]}]},",
+				"reportsApp": "ledger",
+				"newClient":  "{name: monitor, allow: [GET /health]}",
+			}
+			checkRevocationsPass(t, startStaffedHospital(t, h, protectedEMR).ops)
+		})
+	}
+}
+
 // checkRevocationsPass plans the deletion of each client of the protected services.
 func checkRevocationsPass(t *testing.T, s *server) {
 	st := s.store.State()

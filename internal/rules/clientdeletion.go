@@ -23,6 +23,17 @@ func IsBlockedClient(st *state.State, p intent.Path) bool {
 	return hasOnlyHarmlessCIDRs && (st.GroupOffersClient(p) || client.isNeededIn(st))
 }
 
+// BlocksClient reports whether c, a change that leads to next, leaves the blocked client that a deletion by name would.
+func BlocksClient(next *state.State, c state.Change) bool {
+	switch {
+	case c.New == nil || !IsBlockedClient(next, c.Path):
+		return false
+	case next.GroupOffersClient(c.Path) && intent.IsSameEncoded(c.New.Spec, blockedGroupClient(c.Path)):
+		return true
+	}
+	return c.Old != nil && intent.IsSameEncoded(c.New.Spec, new(blockedSpec(next, c.Old)))
+}
+
 // harmlessCIDRs returns those of a client's addresses that admit nobody new in st while the client has no ALLOW rule. A sidecar
 // refuses such a plaintext client, but an ingress gateway or a NetworkPolicy admits the addresses regardless of rules.
 func harmlessCIDRs(st *state.State, client *intent.Object) []string {
@@ -72,9 +83,7 @@ func (tx *txn) blockDeletedClients(ops []intent.Op) {
 		case isNeeded:
 			tx.putWithoutAllowRules(deleted)
 		default:
-			spec := &intent.ClientSpec{App: p.Name(), Access: v1.AccessListed}
-			spec.Normalize()
-			tx.applyPut(intent.PutOp(p, spec), nil)
+			tx.applyPut(intent.PutOp(p, blockedGroupClient(p)), nil)
 		}
 	}
 }
@@ -97,6 +106,13 @@ func blockedSpec(st *state.State, client *intent.Object) intent.ClientSpec {
 	spec.Access = v1.AccessListed
 	spec.CIDRs = harmlessCIDRs(st, client)
 	spec.Plaintext = spec.Plaintext && len(spec.CIDRs) > 0
+	spec.Normalize()
+	return spec
+}
+
+// blockedGroupClient returns the spec of a client at p that only hides the group-wide client with its name.
+func blockedGroupClient(p intent.Path) *intent.ClientSpec {
+	spec := &intent.ClientSpec{App: p.Name(), Access: v1.AccessListed}
 	spec.Normalize()
 	return spec
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -38,7 +39,8 @@ func (f *finder) isHarmless(c state.Change) bool {
 		return c.New == nil
 	case intent.KindClient, intent.KindClientRule: // the service's own change counts if it was deleted, or no longer enforces
 		service := f.next.Get(c.Path.Service())
-		return service == nil || (c.New == nil && !intent.RestrictsCallers(service))
+		isDeletion := c.New == nil || rules.BlocksClient(f.next, c)
+		return service == nil || (isDeletion && !intent.RestrictsCallers(service))
 	case intent.KindRoute: // the order and the matches of routes decide which requests a risky one gets
 		return !hasRiskyRoute(f.old, c.Path.Service()) && !hasRiskyRoute(f.next, c.Path.Service())
 	case intent.KindService:
