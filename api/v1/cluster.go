@@ -497,3 +497,11 @@ func splitHostPort(address string) (host string, port int) {
 	port, _ = strconv.Atoi(portText)
 	return host, port
 }
+
+// RootNamespace returns the root namespace of Istio on the cluster.
+func (c *ClusterSpec) RootNamespace() string {
+	if c.Istio != nil && c.Istio.RootNamespace != "" {
+		return c.Istio.RootNamespace
+	}
+	return "istio-system"
+}

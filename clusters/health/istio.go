@@ -9,7 +9,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 const (
@@ -52,7 +51,7 @@ func (e *checks) checkMesh(m intent.MeshFacts) {
 			"Path normalization is %s, but the policies for ambient pods assume %s, so a call may bypass the path restrictions in a client's rules.",
 			got, want)
 	}
-	if want := plan.RootNamespace(e.record); m.RootNamespace != want {
+	if want := e.record.RootNamespace(); m.RootNamespace != want {
 		e.add(response.LevelError, checkRootNamespace, nil, upgradeIstiodOrRecord,
 			"Istio's root namespace is %s, but the cluster record specifies %s, so policies may apply to the wrong pods.",
 			m.RootNamespace, want)

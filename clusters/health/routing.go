@@ -73,7 +73,7 @@ func (e *checks) compareRouting(k *intent.KubernetesFacts) bool {
 
 	r := routingChecks{
 		e,
-		&routingTable{objects: k.Routing, rootNamespace: plan.RootNamespace(e.record)},
+		&routingTable{objects: k.Routing, rootNamespace: e.record.RootNamespace()},
 		e.cache.state.ForCluster(e.cluster),
 		e.ingressGateways(),
 	}

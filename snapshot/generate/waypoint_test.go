@@ -111,7 +111,7 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 func checkZtunnelPolicies(t testing.TB, st *state.State, service, cluster *intent.Object) {
 	t.Helper()
 	configs, _ := generate.Configs(plan.Build(st, service, cluster))
-	isClosed := st.Namespace(service.Path) == plan.RootNamespace(cluster.ClusterSpec()) // this case is reported as a problem
+	isClosed := st.Namespace(service.Path) == cluster.ClusterSpec().RootNamespace() // this case is reported as a problem
 	for _, c := range configs {
 		if p, ok := c.Spec.(*security.AuthorizationPolicy); ok && p.Selector != nil && !isGatewayPolicy(p, cluster) {
 			isClosed = isClosed || p.Action == security.AuthorizationPolicy_ALLOW

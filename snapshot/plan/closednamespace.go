@@ -42,7 +42,7 @@ func NamespaceObstacle(st *state.State, group, cluster *intent.Object) string {
 	namespace := group.GroupSpec().Namespace
 	record := cluster.ClusterSpec()
 	switch {
-	case namespace == RootNamespace(record):
+	case namespace == record.RootNamespace():
 		return "it is Istio's root namespace, whose policies apply to the whole mesh"
 	case slices.ContainsFunc(record.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace }):
 		return "it contains a gateway, which would refuse all calls"
@@ -115,7 +115,7 @@ func (p AllowPolicy) SelectsAll(labels string) bool {
 
 // RawAllowPolicies returns the ALLOW policies of IstioResources and generators that may select a service's pods on a cluster.
 func RawAllowPolicies(st *state.State, svc, cluster *intent.Object) (policies []AllowPolicy) {
-	namespaces := slices.Compact([]string{st.Namespace(svc.Path), RootNamespace(cluster.ClusterSpec())})
+	namespaces := slices.Compact([]string{st.Namespace(svc.Path), cluster.ClusterSpec().RootNamespace()})
 	var objects []RawObject
 	for _, namespace := range namespaces {
 		for unit := range topology.ResourcesIn(st, rawPolicyKinds["AuthorizationPolicy"], "AuthorizationPolicy", namespace) {

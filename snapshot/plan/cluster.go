@@ -32,14 +32,6 @@ func ReleaseOf(cluster *intent.Object) int {
 	return math.MaxInt
 }
 
-// RootNamespace returns the root namespace of Istio on a cluster.
-func RootNamespace(record *v1.ClusterSpec) string {
-	if record.Istio != nil && record.Istio.RootNamespace != "" {
-		return record.Istio.RootNamespace
-	}
-	return "istio-system"
-}
-
 // localityName returns a cluster's locality in Istio's format, region/zone.
 func localityName(record *v1.ClusterSpec) string {
 	switch {

@@ -104,7 +104,7 @@ func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Objec
 	record := cluster.ClusterSpec()
 	services := topology.ServicesOfPods(st, pods)
 	gateway := record.Gateway(v1.EastWest)
-	if gateway == nil || pods.Namespace == RootNamespace(record) {
+	if gateway == nil || pods.Namespace == record.RootNamespace() {
 		return false
 	}
 
@@ -147,7 +147,7 @@ var rawPolicyKinds = map[string]string{
 // generators always count as lacking, because generators are not informed of draining routes.
 func lacksRawPolicy(st *state.State, servers []intent.Path, other *intent.Object, namespaces ...string) bool {
 	for _, server := range st.RecordsOf(servers) {
-		if root := RootNamespace(server.ClusterSpec()); !slices.Contains(namespaces, root) {
+		if root := server.ClusterSpec().RootNamespace(); !slices.Contains(namespaces, root) {
 			namespaces = append(namespaces, root)
 		}
 		for result := range topology.GeneratorResults(st, server.Path) {

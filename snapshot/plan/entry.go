@@ -201,7 +201,7 @@ func (p *service) hasSpanningIngress() bool {
 	return !slices.ContainsFunc(p.servers, func(path intent.Path) bool {
 		cluster := p.state.Get(path)
 		spec := cluster.ClusterSpec()
-		canExpose := spec.Gateway(v1.Ingress) != nil && p.Namespace != RootNamespace(spec)
+		canExpose := spec.Gateway(v1.Ingress) != nil && p.Namespace != spec.RootNamespace()
 		return !canExpose || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
 	})
 }
@@ -233,7 +233,7 @@ func planEntry(p *service, e *Entry, out *report) {
 // to work in the callers' sidecars. A TLS port has no such route, because a route would refuse unknown server names.
 func forwardedPorts(p *service, e *Entry) (ports []int) {
 	isRouted := e.Routes != nil && entryLocation(p, e).host != e.Host
-	isMeshWide := e.VisibleTo == RootNamespace(p.clusterSpec) // the filter would apply to all proxies, and the caller is usually a gateway
+	isMeshWide := e.VisibleTo == p.clusterSpec.RootNamespace() // the filter would apply to all proxies, and the caller is usually a gateway
 	for _, port := range p.Ports {
 		if isRouted && !isMeshWide && !port.Protocol.IsTLS() {
 			ports = append(ports, port.Port)

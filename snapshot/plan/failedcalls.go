@@ -18,5 +18,5 @@ func FailedCallReportsOf(cluster *intent.Object) FailedCallReports {
 		return FailedCallReports{}
 	}
 	host, port := cluster.ClusterSpec().FailedCallsReceiver()
-	return FailedCallReports{RootNamespace: RootNamespace(cluster.ClusterSpec()), Host: host, Port: port}
+	return FailedCallReports{RootNamespace: cluster.ClusterSpec().RootNamespace(), Host: host, Port: port}
 }

@@ -81,7 +81,7 @@ func (p *service) servicesWithCommonPods() []*intent.Object {
 // inRootNamespace reports whether the service runs in Istio's root namespace on this cluster. Policies in that
 // namespace apply to matching pods in all namespaces, so none are generated, to avoid affecting other
 // workloads.
-func (p *service) inRootNamespace() bool { return p.Namespace == RootNamespace(p.clusterSpec) }
+func (p *service) inRootNamespace() bool { return p.Namespace == p.clusterSpec.RootNamespace() }
 
 // hasClientRule reports whether any service that selects the pods has a client rule that satisfies the
 // predicate.

@@ -20,7 +20,7 @@ type SidecarScope struct {
 
 func planSidecarScope(st *state.State, group, cluster *intent.Object, out *report) *SidecarScope {
 	namespace := group.GroupSpec().Namespace
-	root := RootNamespace(cluster.ClusterSpec())
+	root := cluster.ClusterSpec().RootNamespace()
 	if namespace == root {
 		out.problem(warning.SidecarScopeIgnored, group.Path,
 			"sidecarScope has no effect, because %s is Istio's root namespace on this cluster, where a Sidecar would apply to the whole mesh: use a different namespace for the group",

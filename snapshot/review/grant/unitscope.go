@@ -56,7 +56,7 @@ func (s *unitScope) hasConsentingCaller(cluster intent.Path) bool {
 func (s *unitScope) sharesNamespace(namespace string) bool {
 	cluster := s.plan.Cluster.ClusterSpec
 	return s.callerNamespaces[namespace] ||
-		namespace == plan.RootNamespace(cluster) ||
+		namespace == cluster.RootNamespace() ||
 		slices.ContainsFunc(cluster.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace })
 }
 

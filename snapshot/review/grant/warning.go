@@ -96,7 +96,7 @@ func (p *project) istioWarnings() (out []warning.Warning) {
 		spec := cluster.ClusterSpec()
 		for _, namespace := range p.Namespaces {
 			hasGateway := slices.ContainsFunc(spec.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace })
-			if (hasGateway || namespace == plan.RootNamespace(spec)) && p.hasCluster(cluster) {
+			if (hasGateway || namespace == spec.RootNamespace()) && p.hasCluster(cluster) {
 				namespaces = append(namespaces, namespace)
 			}
 		}

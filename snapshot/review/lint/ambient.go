@@ -115,7 +115,7 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		}
 
 		t := resource.Types[resource.AuthorizationPolicy]
-		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.ClusterSpec())} {
+		for _, namespace := range []string{st.Namespace(group), cluster.ClusterSpec().RootNamespace()} {
 			for o := range topology.ResourcesIn(st, t.Group, t.Kind, namespace) {
 				r, violation := generate.Decode(plan.IstioResource(st, o))
 				isDelivered := violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster)
@@ -170,7 +170,7 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 			if !isService {
 				continue
 			}
-			if r.Namespace != st.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.ClusterSpec()) {
+			if r.Namespace != st.Namespace(path) && r.Namespace != cluster.ClusterSpec().RootNamespace() {
 				continue
 			}
 
@@ -212,7 +212,7 @@ func limitationWarnings(st *state.State, unit *intent.Object) clusterWarner {
 		record := cluster.ClusterSpec()
 		groups := topology.GroupsInNamespace(st, r.Namespace, cluster.Path)
 		isDefault := len(groups) == 0 && record.DataPlane.HasZtunnel()
-		if r.Namespace == plan.RootNamespace(record) { // it applies to all namespaces
+		if r.Namespace == record.RootNamespace() { // it applies to all namespaces
 			groups = slices.Collect(topology.SelectingCluster(st, cluster.Path))
 		}
 		return isDefault || slices.ContainsFunc(groups, func(g *intent.Object) bool { return plan.UsesAmbient(st, g, cluster) })

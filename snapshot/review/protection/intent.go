@@ -11,7 +11,6 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // checkChange judges a change by the intents alone, which also covers the clusters that don't exist yet.
@@ -148,9 +147,9 @@ func isMeshNamespace(st *state.State, namespace string) bool {
 	for cluster := range st.List(intent.KindCluster, "") {
 		spec := cluster.ClusterSpec()
 		hasGateway := slices.ContainsFunc(spec.Gateways, func(g v1.Gateway) bool { return g.Namespace == namespace })
-		if hasGateway || namespace == plan.RootNamespace(spec) {
+		if hasGateway || namespace == spec.RootNamespace() {
 			return true
 		}
 	}
-	return namespace == plan.RootNamespace(&v1.ClusterSpec{})
+	return namespace == (&v1.ClusterSpec{}).RootNamespace()
 }

@@ -219,7 +219,7 @@ func (e *evaluation) decide(policies []object) verdict {
 // verdictOf returns the verdict of policies. If raw policies change the result, it lists them in decidedBy.
 func (e *evaluation) verdictOf(policies []object) (v verdict) {
 	generated := slices.DeleteFunc(slices.Clone(policies), object.isRaw)
-	root := plan.RootNamespace(e.cluster)
+	root := e.cluster.RootNamespace()
 	isMutual := e.id != identity{}
 	mode, authentication := tlsModeAt(ofType(policies, resource.PeerAuthentication), root, e.port)
 	intended, _ := tlsModeAt(ofType(generated, resource.PeerAuthentication), root, e.port)

@@ -258,7 +258,7 @@ func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []
 	for _, class := range c.fleet.coarsestDivision().divide(plan.UnitClusters(st, o)) {
 		cluster := class[0]
 		record := clusterSpec(st, cluster)
-		if isForHosts || namespace == plan.RootNamespace(record) || slices.ContainsFunc(record.Gateways, isInNamespace) {
+		if isForHosts || namespace == record.RootNamespace() || slices.ContainsFunc(record.Gateways, isInNamespace) {
 			out = append(out, plan.ClusterUnits(st, cluster)...)
 			continue
 		}

@@ -117,7 +117,7 @@ func (a *arrival) isMutualTLSOptional(d *departure) bool {
 func (a *arrival) acceptConnection(d *departure, clientMode v1.TLSMode) response.Outcome {
 	service := a.trace.service.Path
 	isMutual := clientMode == v1.TLSIstioMutual
-	root := plan.RootNamespace(a.eval.cluster)
+	root := a.eval.cluster.RootNamespace()
 	st := a.server.state
 	sendsTLSToHTTPPort := clientMode == v1.TLSSimple && a.eval.isHTTP
 	if sendsTLSToHTTPPort && a.service != nil && plan.ServedPlane(st, a.service, st.Get(a.pods.cluster)).HasSidecars() {

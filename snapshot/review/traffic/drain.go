@@ -259,7 +259,7 @@ func (s *graphBuilder) listenerConfig(p pods) (out []string) {
 		out = append(out, service+string(rules))
 	}
 
-	root := plan.RootNamespace(clusterSpec(s.state, p.cluster))
+	root := clusterSpec(s.state, p.cluster).RootNamespace()
 	authentications := ofType(policies, resource.PeerAuthentication)
 	general, _ := tlsModeAt(authentications, root, 0)
 	for _, port := range portsWithOwnMode(authentications) {

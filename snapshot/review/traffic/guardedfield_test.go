@@ -181,7 +181,7 @@ func (v clusterView) selecting(pods *target) clusterView {
 // access returns what the view's policies let a caller do at a pod port.
 func (v clusterView) access(id identity, port int) response.Access {
 	spec := v.record.ClusterSpec()
-	mode, _ := tlsModeAt(ofType(v.objects, resource.PeerAuthentication), plan.RootNamespace(spec), port)
+	mode, _ := tlsModeAt(ofType(v.objects, resource.PeerAuthentication), spec.RootNamespace(), port)
 	if !acceptsConnection(mode, id != identity{}) {
 		return response.Access{}
 	}

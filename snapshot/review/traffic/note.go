@@ -10,7 +10,6 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // notes describes the effects of a write other than allowing or breaking the calls of declared clients. It returns
@@ -113,7 +112,7 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 func portNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
 	labels := after.state.PodLabels(service)
 	namespace := after.state.Namespace(service.Path)
-	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // no policies are generated in the root namespace
+	if namespace == clusterSpec(after.state, cluster).RootNamespace() { // no policies are generated in the root namespace
 		return nil
 	}
 	previous, wasOpen := before.otherPorts(namespace, labels, cluster)

@@ -145,7 +145,7 @@ func (o *outsiders) addKeptAllow(services []*intent.Object) {
 		for _, cluster := range c.among(c.servers) {
 			policies := ofType(b.policiesOf(b.podsOf(service, cluster)), resource.PeerAuthentication)
 			for _, port := range service.ServiceSpec().AllPorts() {
-				mode, _ := tlsModeAt(policies, plan.RootNamespace(clusterSpec(b.state, cluster)), port.PodPort())
+				mode, _ := tlsModeAt(policies, clusterSpec(b.state, cluster).RootNamespace(), port.PodPort())
 				if acceptsConnection(mode, false) && b.canSee(cluster, service.Path) {
 					callers := fmt.Sprintf("callers without a sidecar at %s:%d", c.from(cluster).OwnHost, port.Port)
 					o.add(outsideAccess{callers, keptAllowCaveat}, c.division, cluster.ClusterName())

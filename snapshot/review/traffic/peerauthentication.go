@@ -87,7 +87,7 @@ func (s *graphBuilder) clientTLSMode(
 		return planned
 	}
 
-	root := plan.RootNamespace(clusterSpec(s.state, to))
+	root := clusterSpec(s.state, to).RootNamespace()
 	policies := ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
 	ofPods, _ := tlsModeAt(policies, root, port.PodPort())
 	withoutSelector := slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return len(selectorOf(o)) > 0 })

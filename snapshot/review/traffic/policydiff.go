@@ -311,7 +311,7 @@ func (c *policyDiff) addPodsOfServices(policy rawPolicy, reach policyReach, add 
 }
 
 func rootOf(cluster *intent.Object) string {
-	return plan.RootNamespace(cluster.ClusterSpec())
+	return cluster.ClusterSpec().RootNamespace()
 }
 
 func revisionOf(cluster *v1.ClusterSpec) string {

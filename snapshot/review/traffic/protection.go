@@ -131,7 +131,7 @@ func (p *protection) stateAt(port int) portState {
 			return isEverything(&allowed)
 		})
 	}
-	mode, _ := tlsModeAt(ofType(p.policies, resource.PeerAuthentication), plan.RootNamespace(p.cluster), port)
+	mode, _ := tlsModeAt(ofType(p.policies, resource.PeerAuthentication), p.cluster.RootNamespace(), port)
 	s := portState{
 		requiresMutualTLS: mode == modeStrict,
 		refusesMesh:       refuses(identity{trustDomain: "stranger.invalid"}),

@@ -130,7 +130,7 @@ func (s *graphBuilder) rawObjectsOf(p pods, types ...resource.TypeID) (out []obj
 		return nil
 	}
 	record := clusterSpec(s.state, p.cluster)
-	for _, o := range s.rawObjectsIn(p.cluster, []string{p.namespace, plan.RootNamespace(record)}, types...) {
+	for _, o := range s.rawObjectsIn(p.cluster, []string{p.namespace, record.RootNamespace()}, types...) {
 		if isSelected, doubt := p.isSelectedBy(o, record); isSelected {
 			o.doubt = doubt
 			out = append(out, o)

@@ -139,7 +139,7 @@ func (c *serviceCalls) isInAnyRootNamespace() bool {
 	isRoot := state.SummarizeClusters(c.state.Untracked(), servers, key{}, func(clusters []*intent.Object) map[string]bool {
 		isRoot := map[string]bool{}
 		for _, o := range clusters {
-			isRoot[plan.RootNamespace(o.ClusterSpec())] = true
+			isRoot[o.ClusterSpec().RootNamespace()] = true
 		}
 		return isRoot
 	})
@@ -155,7 +155,7 @@ func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
 	if !c.service.ServiceSpec().HasSidecar() {
 		return false
 	}
-	if plan.RootNamespace(clusterSpec(c.state, cluster)) == c.state.Namespace(c.service.Path) {
+	if clusterSpec(c.state, cluster).RootNamespace() == c.state.Namespace(c.service.Path) {
 		return true // the service receives no policies there
 	}
 	for client := range c.state.List(intent.KindClient, c.service.Path) {

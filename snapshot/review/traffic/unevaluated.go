@@ -10,7 +10,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -99,7 +98,7 @@ func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []respons
 			competes := o.Namespace == use.ruleNamespace
 			isDuplicate := competes && spec.Host == use.host
 			takesPrecedence := isOwn && !competes && matchesHost(use.host, spec.Host)
-			isDefault := competes || o.Namespace == plan.RootNamespace(clusterSpec(s.state, from.cluster))
+			isDefault := competes || o.Namespace == clusterSpec(s.state, from.cluster).RootNamespace()
 			replacesAutoMTLS := use.usesAutoMTLS && isDefault && matchesHost(use.host, spec.Host)
 			disablesMTLS := replacesAutoMTLS && setsOtherTLS(spec.TrafficPolicy)
 			mayOverride := isDuplicate || takesPrecedence || disablesMTLS
