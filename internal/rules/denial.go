@@ -3,8 +3,11 @@ package rules
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 )
 
@@ -65,7 +68,10 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 	admitsUndeclared := func(in *intent.Object) bool {
 		return intent.KeepsAllowPolicy(in) || (in != service && !intent.RestrictsCallers(in))
 	}
-	if slices.ContainsFunc(topology.PodServices(c.state, service), admitsUndeclared) || len(topology.SharedCIDRs(c.state, client)) > 0 {
+	if slices.ContainsFunc(topology.PodServices(c.state, service), admitsUndeclared) || hasRawPolicy(c.state, service) {
+		return true
+	}
+	if len(topology.SharedCIDRs(c.state, client)) > 0 {
 		return true
 	}
 	if len(client.ClientSpec().CIDRs) > 0 && !topology.HasPlacement(other.state, intent.ClientGroup(client), client.ClientSpec().App) {
@@ -82,6 +88,20 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 		// A NetworkPolicy identifies callers by their labels.
 		hasNoProxy := !service.ServiceSpec().HasSidecar()
 		if hasNoProxy && intent.AreNestedLabels(other.state.PodLabels(client), c.state.PodLabels(sibling)) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasRawPolicy reports whether an IstioResource has an AuthorizationPolicy in a namespace from which it can select the service's pods.
+func hasRawPolicy(st *state.State, service *intent.Object) bool {
+	namespaces := sets.New(st.Namespace(service.Path), new(v1.ClusterSpec).RootNamespace())
+	for _, cluster := range st.RecordsOf(topology.ServerClusters(st, service)) {
+		namespaces.Insert(cluster.ClusterSpec().RootNamespace())
+	}
+	for namespace := range namespaces {
+		for range topology.ResourcesIn(st, "security.istio.io", "AuthorizationPolicy", namespace) {
 			return true
 		}
 	}
