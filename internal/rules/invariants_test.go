@@ -87,7 +87,7 @@ func decoded(records iter.Seq[state.Record]) iter.Seq2[state.Record, error] {
 //   - The records are sufficient to restore the whole State.
 //   - Every object's parent exists.
 //   - A host has a virtual address if and only if it is in use, and no two hosts share an address.
-//   - Services accept the tokens of the users in their rules.
+//   - Services accept the tokens of the users in their rules, unless a rollout may have been undone: see [TestAbortKeepsDenialOfUsers].
 func checkInvariants(t testingT, s *state.State) {
 	t.Helper()
 	restored := restore(t, s)
@@ -131,7 +131,7 @@ func checkInvariants(t testingT, s *state.State) {
 			if r, ok := o.Spec.(*v1.RouteSpec); ok {
 				checkRuleInvariants(t, s, o.Path, r)
 			}
-			if rule, ok := o.Spec.(*v1.ClientRuleSpec); ok {
+			if rule, ok := o.Spec.(*v1.ClientRuleSpec); ok && !wasRolledOut(s, o.Path.Service()) {
 				for _, u := range rule.Users {
 					if !acceptsIssuer(s.Get(o.Path.Service()).ServiceSpec(), u.Issuer) {
 						t.Fatalf("%s names users of %q, whose tokens its service does not accept", o.Path, u.Issuer)
@@ -306,3 +306,10 @@ func indexOf(s *state.State) tree[string, intent.Path] {
 }
 
 func vipsOf(s *state.State) tree[string, v1.VIP] { return treeOf[string, v1.VIP](s, "vips") }
+
+// wasRolledOut reports whether a rollout has changed the object at p.
+func wasRolledOut(s *state.State, p intent.Path) bool {
+	return slices.ContainsFunc(s.Rollouts(), func(o *intent.Object) bool {
+		return slices.ContainsFunc(o.RolloutSpec().Changes, func(c intent.RolloutChange) bool { return c.Path == p })
+	})
+}

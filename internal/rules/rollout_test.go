@@ -153,6 +153,25 @@ func TestRevocationKeepsHeldDenial(t *testing.T) {
 	}
 }
 
+// TestAbortKeepsDenialOfUsers aborts the rollout of an issuer, after a revocation has denied calls to that issuer's users.
+func TestAbortKeepsDenialOfUsers(t *testing.T) {
+	service, withIssuer := serviceOp("x"), serviceOp("x")
+	withIssuer.Object.ServiceSpec().JWT = []v1.JWTRule{{Issuer: "i"}}
+	client := putOp(service.Path+"/clients/c", &intent.ClientSpec{App: "c"}, nil)
+	client.Object.Normalize()
+	deny := putOp(client.Path+"/rules/deny", &v1.ClientRuleSpec{
+		Action: v1.Deny, Methods: []string{"*"}, Paths: []string{"/admin"}, Users: []v1.User{{Issuer: "i"}},
+	}, nil)
+
+	s := mustApply(t, seededState(t), transaction(service, client))
+	s = mustApply(t, mustApply(t, s, inWaves(withIssuer)), transaction(deny))
+	s = mustApply(t, s, act(s, waves.Abort))
+	if jwt := s.Get(service.Path).ServiceSpec().JWT; len(jwt) > 0 || s.Get(deny.Path) == nil {
+		t.Errorf("after the abort, the service has the issuers %v, and the rule is %v", jwt, s.Get(deny.Path))
+	}
+	mustApply(t, s, transaction(intent.Op{Method: intent.Delete, Path: client.Path, Cascade: true}))
+}
+
 func TestCanceledChangeMayBeRepeated(t *testing.T) {
 	started := mustApply(t, seededState(t), inWaves(serviceOp("x")))
 	for action, isRejected := range map[waves.Action]bool{waves.Abort: true, waves.Cancel: false} {
