@@ -65,8 +65,12 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 	if service == nil {
 		return false
 	}
+	wanted := other.state.ClientAccounts(client)
 	admitsUndeclared := func(in *intent.Object) bool {
-		return intent.KeepsAllowPolicy(in) || (in != service && !intent.RestrictsCallers(in))
+		spec := in.ServiceSpec()
+		admitsAnybody := intent.KeepsAllowPolicy(in) || len(spec.OpenPorts) > 0 || (in != service && !spec.RestrictsCallers())
+		mayBeReplica := len(wanted) == 0 || wanted[0].Name == topology.ServerAccount(c.state, in).Name
+		return admitsAnybody || (mayBeReplica && topology.PeerAccessOf(c.state, in).IsAllowed)
 	}
 	if slices.ContainsFunc(topology.PodServices(c.state, service), admitsUndeclared) || hasRawPolicy(c.state, service) {
 		return true
@@ -78,7 +82,6 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 		return false // it has no callers in the mesh
 	}
 
-	wanted := other.state.ClientAccounts(client)
 	for sibling := range topology.OtherClientsOfPods(c.state, c.path) {
 		accounts := c.state.ClientAccounts(sibling)
 		if len(wanted) == 0 || len(accounts) == 0 || wanted[0].Name == accounts[0].Name {

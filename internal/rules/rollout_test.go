@@ -238,6 +238,11 @@ func TestIsRevocation(t *testing.T) {
 		spec.Clusters.Clusters = []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}
 		return putOp(group+"/istio-resources/all", spec, nil)
 	}
+	withOpenPort, withReplicas, withAccount := serviceOp("x"), serviceOp("x"), groupWide()
+	withOpenPort.Object.ServiceSpec().OpenPorts = []int{9090}
+	withReplicas.Object.ServiceSpec().CallsBetweenReplicas = v1.ReplicasAllow
+	withAccount.Object.GroupSpec().Clients = nil
+	withAccount.Object.GroupSpec().ServiceAccounts = map[string]string{"x": "c"}
 	onPort := limited(func(r *v1.ClientRuleSpec) { r.Ports = []int{80} })
 	withIssuer := serviceOp("x")
 	withIssuer.Object.ServiceSpec().JWT = []v1.JWTRule{{Issuer: "i"}}
@@ -287,6 +292,8 @@ func TestIsRevocation(t *testing.T) {
 		"a denial that a raw policy needs":           {ops{policyIn("x"), labeled("c", "a"), deny}, ops{blocked, remove(deny)}, false},
 		"a denial that a root policy needs":          {ops{policyIn("istio-system"), labeled("c", "a"), deny}, ops{blocked, remove(deny)}, false},
 		"a denial beside another namespace's policy": {ops{policyIn("y"), labeled("c", "a"), deny}, ops{blocked, remove(deny)}, true},
+		"a denial on an open port":                   {ops{withOpenPort, labeled("c", "a"), deny}, ops{blocked, remove(deny)}, false},
+		"a denial for the replicas' account":         {ops{withAccount, withReplicas, labeled("c", "a"), deny}, ops{blocked, remove(deny)}, false},
 		"a path on one port":                         {ops{c, rule("read", v1.Allow, "GET", "/a")}, ops{onPort}, true},
 		"a path on one port, without a proxy":        {ops{noProxy, c, rule("read", v1.Allow, "GET", "/a")}, ops{onPort}, false},
 		"fewer paths, without a proxy":               {ops{noProxy, c, read}, ops{rule("read", v1.Allow, "GET", "/b")}, true},
