@@ -70,7 +70,7 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 		spec := in.ServiceSpec()
 		admitsAnybody := intent.KeepsAllowPolicy(in) || len(spec.OpenPorts) > 0 || (in != service && !spec.RestrictsCallers())
 		mayBeReplica := len(wanted) == 0 || wanted[0].Name == topology.ServerAccount(c.state, in).Name
-		return admitsAnybody || (mayBeReplica && topology.PeerAccessOf(c.state, in).IsAllowed)
+		return admitsAnybody || (mayBeReplica && allowsPeers(c.state, in.Path) && allowsPeers(other.state, in.Path))
 	}
 	if slices.ContainsFunc(topology.PodServices(c.state, service), admitsUndeclared) || hasRawPolicy(c.state, service) {
 		return true
@@ -95,6 +95,12 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 		}
 	}
 	return false
+}
+
+// allowsPeers reports whether a service exists, and lets its pods call each other. If only a client prevented that,
+// [txn.writeLimits] keeps the limit when the client is deleted.
+func allowsPeers(st *state.State, service intent.Path) bool {
+	return st.Get(service) != nil && topology.PeerAccessOf(st, st.Get(service)).IsAllowed
 }
 
 // hasRawPolicy reports whether an IstioResource has an AuthorizationPolicy in a namespace from which it can select the service's pods.

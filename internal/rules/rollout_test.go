@@ -172,6 +172,21 @@ func TestAbortKeepsDenialOfUsers(t *testing.T) {
 	mustApply(t, s, transaction(intent.Op{Method: intent.Delete, Path: client.Path, Cascade: true}))
 }
 
+// TestDeletionOfOwnAppLeavesNoClient deletes a client that alone keeps the replicas from making all calls to each other.
+func TestDeletionOfOwnAppLeavesNoClient(t *testing.T) {
+	group := putOp(lengthen("G/web"), &intent.GroupSpec{Namespace: "x", ServiceAccounts: map[string]string{"x": "x"}}, nil)
+	service := serviceOp("x")
+	client := putOp(service.Path+"/clients/x", &intent.ClientSpec{App: "x"}, nil)
+	client.Object.Normalize()
+	deny := putOp(client.Path+"/rules/deny", &v1.ClientRuleSpec{Action: v1.Deny, Methods: []string{"*"}, Paths: []string{"/admin"}}, nil)
+
+	s := mustApply(t, seededState(t), transaction(group, service, client, deny))
+	s = mustApply(t, s, transaction(intent.Op{Method: intent.Delete, Path: client.Path, Cascade: true}))
+	if replicas := s.Get(service.Path).ServiceSpec().CallsBetweenReplicas; s.Get(client.Path) != nil || replicas != v1.ReplicasDeny {
+		t.Errorf("the client is %v, and callsBetweenReplicas is %q", s.Get(client.Path), replicas)
+	}
+}
+
 func TestCanceledChangeMayBeRepeated(t *testing.T) {
 	started := mustApply(t, seededState(t), inWaves(serviceOp("x")))
 	for action, isRejected := range map[waves.Action]bool{waves.Abort: true, waves.Cancel: false} {
