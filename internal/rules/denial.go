@@ -65,23 +65,25 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 	if service == nil {
 		return false
 	}
-	wanted := other.state.ClientAccounts(client)
+	services := topology.PodServices(c.state, service)
 	admitsUndeclared := func(in *intent.Object) bool {
-		spec := in.ServiceSpec()
-		admitsAnybody := intent.KeepsAllowPolicy(in) || len(spec.OpenPorts) > 0 || (in != service && !spec.RestrictsCallers())
-		mayBeReplica := len(wanted) == 0 || wanted[0].Name == topology.ServerAccount(c.state, in).Name
-		return admitsAnybody || (mayBeReplica && allowsPeers(c.state, in.Path) && allowsPeers(other.state, in.Path))
+		return intent.KeepsAllowPolicy(in) || len(in.ServiceSpec().OpenPorts) > 0 || (in != service && !intent.RestrictsCallers(in))
 	}
-	if slices.ContainsFunc(topology.PodServices(c.state, service), admitsUndeclared) || hasRawPolicy(c.state, service) {
-		return true
-	}
-	if len(topology.SharedCIDRs(c.state, client)) > 0 {
+	if slices.ContainsFunc(services, admitsUndeclared) || hasRawPolicy(c.state, service) || len(topology.SharedCIDRs(c.state, client)) > 0 {
 		return true
 	}
 	if len(client.ClientSpec().CIDRs) > 0 && !topology.HasPlacement(other.state, intent.ClientGroup(client), client.ClientSpec().App) {
 		return false // it has no callers in the mesh
 	}
 
+	wanted := other.state.ClientAccounts(client)
+	admitsAsReplica := func(in *intent.Object) bool {
+		mayBeReplica := len(wanted) == 0 || wanted[0].Name == topology.ServerAccount(c.state, in).Name
+		return mayBeReplica && allowsPeers(c.state, in.Path) && allowsPeers(other.state, in.Path)
+	}
+	if slices.ContainsFunc(services, admitsAsReplica) {
+		return true
+	}
 	for sibling := range topology.OtherClientsOfPods(c.state, c.path) {
 		accounts := c.state.ClientAccounts(sibling)
 		if len(wanted) == 0 || len(accounts) == 0 || wanted[0].Name == accounts[0].Name {
