@@ -138,11 +138,10 @@ func mustHandOver(t testing.TB, leader, next *Store) {
 	}
 }
 
+// snapshotNow takes a snapshot. Raft refuses that during a membership change, which a node may make after it has started.
 func snapshotNow(t testing.TB, s *Store) {
 	t.Helper()
-	if err := s.raft.Snapshot().Error(); err != nil {
-		t.Fatal(err)
-	}
+	wait.Until(t, "Raft takes a snapshot", func() error { return s.raft.Snapshot().Error() })
 }
 
 // captureLog sets the logger in c, and returns the buffer that collects the node's log output.
