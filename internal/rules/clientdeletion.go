@@ -49,7 +49,7 @@ func (c clientVersion) isNeededIn(st *state.State) bool {
 	if !c.exists() {
 		return false
 	}
-	return routeOfClient(st, c.path) != nil || (len(c.rules(v1.Deny)) > 0 && clientVersion{st, c.path}.hasSiblingLike(c))
+	return routeOfClient(st, c.path) != nil || (len(c.rules(v1.Deny)) > 0 && clientVersion{st, c.path}.othersMayAdmit(c))
 }
 
 // clientsDeletedByName returns the clients that ops delete, unless ops also replace them, or replace or delete their documents.

@@ -14,7 +14,7 @@ import (
 // mayLiftDenial reports whether replacing other with c may free a caller from a DENY rule. A client's DENY rules also
 // restrict the other clients with the same identity or addresses, so even a client that allows less can do that.
 func (c clientVersion) mayLiftDenial(other clientVersion) bool {
-	return other.exists() && ((!c.keepsDenials(other) && c.hasSiblingLike(other)) || c.leavesClosedRange(other))
+	return other.exists() && ((!c.keepsDenials(other) && c.othersMayAdmit(other)) || c.leavesClosedRange(other))
 }
 
 // keepsDenials reports whether c has the DENY rules of other, for the same identity and for the addresses that other clients admit.
@@ -59,8 +59,8 @@ func (c clientVersion) hasSiblingThatCloses(ranges []string) bool {
 	return false
 }
 
-// hasSiblingLike reports whether anything but c may admit the callers of other to the service's pods. other must exist.
-func (c clientVersion) hasSiblingLike(other clientVersion) bool {
+// othersMayAdmit reports whether anything but c may admit the callers of other to the service's pods. other must exist.
+func (c clientVersion) othersMayAdmit(other clientVersion) bool {
 	service, client := c.state.Get(c.path.Service()), other.object()
 	if service == nil {
 		return false
@@ -69,7 +69,8 @@ func (c clientVersion) hasSiblingLike(other clientVersion) bool {
 	admitsUndeclared := func(in *intent.Object) bool {
 		return intent.KeepsAllowPolicy(in) || len(in.ServiceSpec().OpenPorts) > 0 || (in != service && !intent.RestrictsCallers(in))
 	}
-	if slices.ContainsFunc(services, admitsUndeclared) || hasRawPolicy(c.state, service) || len(topology.SharedCIDRs(c.state, client)) > 0 {
+	mayAdmitAnybody := slices.ContainsFunc(services, admitsUndeclared) || hasRawPolicy(c.state, service)
+	if mayAdmitAnybody || len(topology.SharedCIDRs(c.state, client)) > 0 {
 		return true
 	}
 	if len(client.ClientSpec().CIDRs) > 0 && !topology.HasPlacement(other.state, intent.ClientGroup(client), client.ClientSpec().App) {
