@@ -24,10 +24,10 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 			next, _, _ := randomCommand(rt).apply(rt, from)
 			// Writing a cluster record can leave conflicts or references to missing clusters, which a new store
 			// would reject.
-			needsCleanup := func(o *intent.Object) bool {
-				return len(topology.Conflicts(next, o))+len(topology.MissingClusters(next, o)) > 0
+			needsCleanup := func(p intent.Path) bool {
+				return len(topology.Conflicts(next, next.Get(p)))+len(topology.MissingClusters(next, next.Get(p))) > 0
 			}
-			if !slices.ContainsFunc(slices.Collect(next.Exported()), needsCleanup) {
+			if !slices.ContainsFunc(allPaths(next), needsCleanup) {
 				from = next
 			}
 		}
