@@ -87,7 +87,8 @@ func decoded(records iter.Seq[state.Record]) iter.Seq2[state.Record, error] {
 //   - The records are sufficient to restore the whole State.
 //   - Every object's parent exists.
 //   - A host has a virtual address if and only if it is in use, and no two hosts share an address.
-//   - Services accept the tokens of the users in their rules, unless a rollout may have been undone: see [TestAbortKeepsDenialOfUsers].
+//   - Services accept the tokens of the users in their rules, and declare the clients of their routes. An abort or a restore can
+//     end that for a service that a rollout has changed: see [TestAbortKeepsDenialOfUsers] and [TestAbortKeepsDeletionOfRoutedClient].
 func checkInvariants(t testingT, s *state.State) {
 	t.Helper()
 	restored := restore(t, s)
@@ -176,7 +177,8 @@ func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *v1.RouteS
 		names = append(names, other)
 	}
 	for _, name := range names {
-		if s.Get(name) == nil {
+		mayBeRevoked := name.Kind() == intent.KindClient && wasRolledOut(s, p)
+		if s.Get(name) == nil && !mayBeRevoked {
 			t.Fatalf("%s names %s, which does not exist", p, name)
 		}
 	}

@@ -172,6 +172,21 @@ func TestAbortKeepsDenialOfUsers(t *testing.T) {
 	mustApply(t, s, transaction(intent.Op{Method: intent.Delete, Path: client.Path, Cascade: true}))
 }
 
+// TestAbortKeepsDeletionOfRoutedClient aborts the deletion of a route, after the client that it names has been deleted too.
+func TestAbortKeepsDeletionOfRoutedClient(t *testing.T) {
+	service := serviceOp("x")
+	client := putOp(service.Path+"/clients/c", &intent.ClientSpec{App: "c"}, nil)
+	client.Object.Normalize()
+	route := putOp(lengthen("G/web/S/x/R/r"), &v1.RouteSpec{Match: []v1.Match{{Clients: []string{"c"}}}}, nil)
+
+	s := mustApply(t, seededState(t), transaction(service, client, route))
+	s = mustApply(t, mustApply(t, s, inWaves(deleteOp(route.Path))), transaction(deleteOp(client.Path)))
+	s = mustApply(t, s, act(s, waves.Abort))
+	if s.Get(client.Path) != nil || s.Get(route.Path) == nil {
+		t.Errorf("after the abort, the client is %v, and the route is %v", s.Get(client.Path), s.Get(route.Path))
+	}
+}
+
 // TestDeletionOfOwnAppLeavesNoClient deletes a client that alone keeps the replicas from making all calls to each other.
 func TestDeletionOfOwnAppLeavesNoClient(t *testing.T) {
 	group := putOp(lengthen("G/web"), &intent.GroupSpec{Namespace: "x", ServiceAccounts: map[string]string{"x": "x"}}, nil)
