@@ -83,6 +83,21 @@ func TestServices(t *testing.T) {
 	p.see("Service shop/prod/catalog-2 does not exist")
 }
 
+// TestEndOfAccess reads a service's page before and after the time at which a client's access ends.
+func TestEndOfAccess(t *testing.T) {
+	node := startExample(t)
+	const catalog = `{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: catalog, project: shop, group: prod},
+  spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [{name: frontend, allow: [GET /items], until: %q}]}}`
+	node.Run(t, fmt.Sprintf(catalog, "2099-03-01T18:00:00Z"), "apply", "--confirm", "-f", "-")
+
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + catalogPage)
+	p.see("the client's access ends at 2099-03-01T18:00:00Z")
+
+	node.Run(t, fmt.Sprintf(catalog, "2020-03-01T18:00:00Z"), "apply", "-f", "-")
+	p.see("Ended the access of frontend to")
+}
+
 // TestQualifiedNames follows the links to a service whose name and group have qualifiers, as EMCO's objects do.
 func TestQualifiedNames(t *testing.T) {
 	node := startExample(t)
