@@ -206,9 +206,13 @@ func fleet(t *testing.T) []rules.Command {
 		}
 	}
 	add(rules.Command{Kind: rules.Transact, Ops: internalObjects(t)})
-	facts := &intent.FactsStatus{Digest: "0f1e", At: at, Facts: &intent.ClusterFacts{Meshes: []intent.MeshFacts{{Release: "1.31.0"}}}}
+	facts := &intent.FactsStatus{Digest: "0f1e", At: at, Facts: &intent.ClusterFacts{
+		Meshes:     []intent.MeshFacts{{Release: "1.31.0"}},
+		Kubernetes: &intent.KubernetesFacts{Workloads: []intent.WorkloadFacts{{Service: &intent.ServiceFacts{HidesCallers: true}}}},
+	}}
+	agent := &intent.AgentStatus{Report: &intent.AgentReport{Version: "1.0.0", EndsAccess: true}}
 	add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{ // several statuses are compressed
-		{Cluster: intent.ClusterPath("edge", "a"), Facts: facts}, {Cluster: intent.ClusterPath("edge", "b"), Facts: facts},
+		{Cluster: intent.ClusterPath("edge", "a"), Facts: facts, Agent: agent}, {Cluster: intent.ClusterPath("edge", "b"), Facts: facts},
 	}})
 	add(rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: intent.ClusterPath("edge", "stolen")}})
 	add(rules.Command{Kind: rules.Acquire, Lease: &intent.Lease{Name: "deploy", Holder: "pipeline", Duration: "1m"}})

@@ -17,7 +17,7 @@ import (
 )
 
 // releasedFormat is the newest format that is final. A newer format may still gain optional fields.
-const releasedFormat intent.Format = 1
+const releasedFormat = Format5
 
 // listFields adds a line for each field within t, with its type and whether the encoding can omit it.
 func listFields(lines sets.Set[string], name string, t reflect.Type) {

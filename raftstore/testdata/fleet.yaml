@@ -107,6 +107,18 @@ kind: Service
 metadata: {name: plain, project: shop, group: prod}
 spec: {app: web, port: 53, protocol: UDP, mesh: none}
 ---
+# The vendor's access ends, because internal.yaml has the deadline.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reports, project: shop, group: prod}
+spec:
+  app: web
+  ports: [{port: 8000, protocol: HTTP, targetPort: any}]
+  jwt: [{issuer: "https://login.example", jwksUri: "https://login.example/keys", audiences: ["*"]}]
+  clients:
+  - {name: reviews, allow: [{paths: [/public/*], anonymous: true}], until: "2099-01-01T00:00:00Z"}
+  - {name: vendor, app: web, serviceAccount: web, until: "2026-01-02T03:04:25Z"}
+---
 apiVersion: meshwright.io/v1
 kind: ExternalService
 metadata: {name: pay, project: shop, group: prod}
@@ -148,6 +160,11 @@ apiVersion: meshwright.io/v1
 kind: Project
 metadata: {name: games}
 spec: {clusters: [edge/b], namespaces: [games], hostSuffixes: [games.example], quota: {intents: 100}}
+---
+apiVersion: meshwright.io/v1
+kind: Project
+metadata: {name: bank}
+spec: {namespaces: [vault], protectedNamespaces: [vault], approvers: [{user: eve}, {group: officers}]}
 ---
 apiVersion: meshwright.io/v1
 kind: RoleBinding

@@ -4,6 +4,7 @@
 /v2/shared-tokens/shops: {hash: 4b5a, provider: edge, labels: {tier: shop}, region: north, zone: north-1, expiresAt: "2026-02-01T00:00:00Z"}
 /v2/join-requests/edge/c/6978: {reason: An admin has not approved it., address: 192.0.2.77, sharedToken: shops, expiresAt: "2026-01-03T00:00:00Z"}
 /v2/key-sets/3c7e3e953c4d471bf3041e7066883d54: {uri: "https://login.example/keys", failure: The server does not answer.}
+/v2/deadlines/20260102-030425: {until: "2026-01-02T03:04:25Z"}
 # The store does not validate the chain, so this reuses the certificate and key of the agent CA.
 /v2/mesh-ca:
   changedAt: "2026-01-02T00:00:00Z"
