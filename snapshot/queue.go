@@ -12,10 +12,24 @@ import (
 // a change to the whole fleet. Each cluster still goes through its own updates in order, so its snapshot is always that of
 // one revision.
 type updateQueue struct {
-	updates    []*update // oldest first
-	newest     *builder  // for the last State that was planned; nil before the first build
-	overtaking *update   // nil if no update overtakes
-	turns      int
+	// updates is in the order of the revisions. Each cluster's parts in it form a chain: the first part starts from the
+	// cluster's published configuration, and each later part starts from the result of the part before it.
+	//
+	// An update that overtakes leaves a gap in the revisions when it is published. Its results include the earlier
+	// updates of its clusters, so those clusters leave the earlier updates, and every chain stays whole.
+	updates []*update
+
+	// newest is the builder for the last State that was planned, from which the next update starts. A cluster that is in no
+	// update already has the configuration of this State. It is nil only before the first build.
+	newest *builder
+
+	// overtaking is the update that takes most turns instead of the oldest, or nil. It is one of updates[1:], because
+	// schedule selects it again whenever an update is added or removed.
+	overtaking *update
+
+	// turns counts the turns that were taken while an update was overtaking. schedule doesn't reset it, so the oldest
+	// update keeps its share however often overtaking changes.
+	turns int
 }
 
 const (

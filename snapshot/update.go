@@ -13,11 +13,20 @@ import (
 // An update brings the clusters that some changes affect to the State after those changes. It keeps its results to itself
 // until it has built all of its clusters, so that no caller receives a change long before its server does.
 type update struct {
+	// The update covers the revisions after from, up to that of to. A merge only moves to forward.
 	from intent.Revision
 	to   *builder
 
-	clusters   map[intent.Path]*clusterUpdate
-	todo       []*clusterUpdate // starts with the first cluster that has no result
+	// clusters holds the parts that are published together. A part leaves early only if it is done, when a later update
+	// that includes its result is published.
+	clusters map[intent.Path]*clusterUpdate
+
+	// todo contains each part in clusters that is not done. It may also contain parts that are done, because a later
+	// update builds them out of order. [update.isDone] removes those from the front.
+	todo []*clusterUpdate
+
+	// hasHadTurn is true once the queue has selected this update, which then takes part in no merge. While it is false,
+	// some parts may already be built, because a later update that overtakes builds them first.
 	hasHadTurn bool
 
 	plannedAt time.Time
@@ -28,12 +37,19 @@ type update struct {
 // A clusterUpdate is the part of an [update] for one cluster.
 type clusterUpdate struct {
 	cluster intent.Path
-	from    *builder // for the last State that the cluster has without this update
-	units   []*unitUpdate
-	record  *recordUpdate // nil unless the cluster's record was written
+
+	// from is the builder for the last State that the cluster has without this update. A cluster that is built from
+	// scratch while this is its first part in the queue is built from that State, so that the part still applies.
+	from *builder
+
+	// units is in path order, and has each path once, which a merge relies on. Clusters share the elements.
+	units  []*unitUpdate
+	record *recordUpdate // nil unless the cluster's record was written
 
 	firstUnits [4]*unitUpdate // the initial storage of units, because most changes affect few units on a cluster
 
+	// The progress is zero until all earlier parts for the cluster are done, because it builds on their result. While
+	// the first part has progress, the cluster must not be built from scratch, or the result would replace that build.
 	clusterProgress
 }
 
@@ -41,10 +57,14 @@ type recordUpdate struct{ before, after *intent.Object }
 
 // clusterProgress holds what has been built for a [clusterUpdate].
 type clusterProgress struct {
-	taken       int // the number of units that have been built
+	// Until the part is done, delta holds the changes of units[:taken] between two turns. A merge changes the units, so
+	// it discards the progress of a part that is not done.
+	taken       int
 	delta       clusterDelta
 	isUncertain bool // a generator panicked, so the previous output is unknown
 
+	// Once isDone is true, the fields above are zero, and result never changes. A zero result means that the cluster was
+	// deleted, or must be built from scratch.
 	isDone bool
 	result clusterConfig
 }
