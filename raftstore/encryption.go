@@ -19,15 +19,18 @@ func (s *Store) IsEncrypted() bool { return s.transport.RequiresKey() }
 // watchEncryption waits until the last member has been restarted with a key, or until ctx is done.
 func (s *Store) watchEncryption(ctx context.Context) {
 	for len(s.keys) > 0 && !s.IsEncrypted() && s.sleep(ctx, membershipInterval) {
-		if s.Ready() == nil && s.detectEncryption(ctx) != nil {
+		if err := s.Ready(); err != nil {
+			continue // the node may not know all members yet
+		}
+		if err := s.recordEncryption(ctx); err != nil {
 			return // the failed write has stopped the node
 		}
 	}
 }
 
-// detectEncryption records on disk that the store is encrypted, if all members have a key or if another member
+// recordEncryption records on disk that the store is encrypted, if all members have a key or if another member
 // has already recorded it. This node must have caught up, so that it knows all members.
-func (s *Store) detectEncryption(ctx context.Context) error {
+func (s *Store) recordEncryption(ctx context.Context) error {
 	if len(s.keys) == 0 || s.IsEncrypted() {
 		return nil
 	}

@@ -61,7 +61,7 @@ func (s *Store) catchUp(ctx context.Context) error {
 		return err
 	}
 	s.compareClocks(ctx) // once ready, this node may become a voter and then the leader
-	if err := s.detectEncryption(ctx); err != nil {
+	if err := s.recordEncryption(ctx); err != nil {
 		return err
 	}
 	if s.isOnlyMember() && s.config.BootstrapExpect <= 1 {

@@ -42,7 +42,7 @@ func (l *link) run(ctx context.Context) error {
 			return nil //nolint:nilerr // The agent was asked to stop.
 		}
 		l.status.disconnected(err)
-		if !needsUpdateAgain(err) || isOutdated(err) { // otherwise the node is not at fault
+		if !isLocalFailure(err) {
 			l.upstream.abandon(conn)
 		}
 		l.upstream.release(conn)
@@ -63,11 +63,12 @@ func (l *link) run(ctx context.Context) error {
 
 // needsUpdateAgain reports whether the agent must reconnect after it has rejected an update with err. A node
 // does not resend an update on the same stream.
-func needsUpdateAgain(err error) bool {
-	return errors.Is(err, errOutOfSync) ||
-		errors.Is(err, errNotStored) ||
-		errors.Is(err, errUnknownCA) ||
-		isOutdated(err)
+func needsUpdateAgain(err error) bool { return isLocalFailure(err) || isOutdated(err) }
+
+// isLocalFailure reports whether the agent has rejected an update because of its own state. The node is not at fault, so
+// the agent connects to the same node again.
+func isLocalFailure(err error) bool {
+	return errors.Is(err, errOutOfSync) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownCA)
 }
 
 // follow opens a stream, and applies its updates until the stream ends. wasServed is true if the node sent at

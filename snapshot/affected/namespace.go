@@ -15,13 +15,13 @@ import (
 // addGroupsInSameNamespace adds the groups that share the affected group's namespace, if they own the Namespace
 // or Sidecar object before or after the change.
 func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.Path) {
-	for _, at := range []*state.State{old, next} {
-		o := at.Get(group)
+	for _, st := range []*state.State{old, next} {
+		o := st.Get(group)
 		if o == nil {
 			continue
 		}
 		namespace := o.GroupSpec().Namespace
-		clusters := plan.GroupClusters(at, o)
+		clusters := plan.GroupClusters(st, o)
 		f.addSidecarGroupsOn(old, namespace, clusters)
 		f.addSidecarGroupsOn(next, namespace, clusters)
 
@@ -35,10 +35,10 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.P
 		if old.Get(group) == next.Get(group) { // only cluster labels have changed
 			clusters = slices.Collect(maps.Keys(f.touched))
 		}
-		if f.owned[namespace] == nil {
-			f.owned[namespace] = map[intent.Path]bool{}
+		if f.comparedOwners[namespace] == nil {
+			f.comparedOwners[namespace] = map[intent.Path]bool{}
 		}
-		isCompared := f.owned[namespace]
+		isCompared := f.comparedOwners[namespace]
 		for _, cluster := range clusters {
 			if isCompared[cluster] {
 				continue

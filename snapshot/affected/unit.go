@@ -55,7 +55,7 @@ type finder struct {
 	clusters map[intent.Path]bool // clusters whose record changed in a way that affects all their units
 	touched  map[intent.Path]bool // clusters that were added, removed or changed
 
-	owned map[string]map[intent.Path]bool // by namespace, the clusters on which its owner has already been compared
+	comparedOwners map[string]map[intent.Path]bool // by namespace, the clusters on which its owner has already been compared
 
 	listed map[*state.State]map[intent.Path]bool // by State, the services whose certificate's other users have been added
 	hosts  map[sharedHost]bool                   // the hosts whose services have been added
@@ -72,9 +72,10 @@ func newFinder(old, next *state.State, includesCallers bool) *finder {
 		groups:   map[intent.Path]bool{},
 		clusters: map[intent.Path]bool{},
 		touched:  map[intent.Path]bool{},
-		owned:    map[string]map[intent.Path]bool{},
 		listed:   map[*state.State]map[intent.Path]bool{old: {}, next: {}},
 		hosts:    map[sharedHost]bool{},
+
+		comparedOwners: map[string]map[intent.Path]bool{},
 	}
 }
 

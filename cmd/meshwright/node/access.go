@@ -1,15 +1,14 @@
 package node
 
 import (
-	"context"
 	"time"
 
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// newAuthenticator creates the authenticator. It is needed even if authentication is not required, because
+// initAuthenticator creates the authenticator. It is needed even if authentication is not required, because
 // agents always present credentials.
-func (n *Node) newAuthenticator(context.Context) error {
+func (n *Node) initAuthenticator() error {
 	c := n.config
 	ac := c.access()
 	ac.Logger = n.componentLogger("access")

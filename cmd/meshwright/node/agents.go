@@ -16,13 +16,12 @@ import (
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
-// newEnrollment creates the server that issues certificates to agents.
-func (n *Node) newEnrollment(context.Context) error {
+// initEnrollment creates the server that issues certificates to agents.
+func (n *Node) initEnrollment() {
 	n.enrollment = enrollment.New(enrollment.Config{
 		Store: n.store, Authorities: &n.authorities, Logger: n.componentLogger("enrollment"), Registerer: n.registry, Now: n.store.Now,
 		Authenticate: func(ctx context.Context) (intent.Path, error) { return n.xds.AuthenticateOwnAgent(ctx) },
 	})
-	return nil
 }
 
 // serveAgents configures the xDS server to serve agents.

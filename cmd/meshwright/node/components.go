@@ -16,31 +16,38 @@ import (
 // startComponents starts the components in dependency order. Each component registers its shutdown function
 // with onStop.
 func (n *Node) startComponents(ctx context.Context) error {
-	for _, start := range []func(context.Context) error{
-		n.startTracing,
-		n.openStore,
+	if err := n.startTracing(ctx); err != nil {
+		return err
+	}
+	if err := n.openStore(); err != nil {
+		return err
+	}
+
+	n.initSnapshots()
+	n.initTracker()
+	n.initGenerators()
+	n.initEnrollment()
+	for _, start := range []func() error{
 		n.listenPprof,
-		n.newSnapshots,
-		n.newTracker,
-		n.newDNSUpdater,
-		n.newGenerators,
-		n.newDelivery,
-		n.newAuthenticator,
-		n.newEnrollment,
+		n.initDNSUpdater,
+		n.initDelivery,
+		n.initAuthenticator,
 		n.listenXDS,
-		n.newReporter,
+		n.initReporter,
 		n.listenREST,
-		n.runComponents,
 	} {
-		if err := start(ctx); err != nil {
+		if err := start(); err != nil {
 			return err
 		}
+	}
+	if err := n.runComponents(ctx); err != nil {
+		return err
 	}
 	n.log.Info("node started", "rest", n.RESTAddr(), "xds", n.XDSAddr(), "xds_tls", n.XDSTLSAddr(), "data_dir", n.config.DataDir)
 	return nil
 }
 
-func (n *Node) newSnapshots(context.Context) error {
+func (n *Node) initSnapshots() {
 	sc := snapshot.DefaultConfig()
 	sc.Source = n.store
 	sc.Logger = n.componentLogger("snapshot")
@@ -48,7 +55,6 @@ func (n *Node) newSnapshots(context.Context) error {
 	sc.DebounceAfter = n.config.DebounceAfter
 	sc.DebounceMax = n.config.DebounceMax
 	n.snapshots = snapshot.New(sc)
-	return nil
 }
 
 // runComponents starts the components that run in the background.

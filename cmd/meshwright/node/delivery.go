@@ -12,13 +12,12 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-func (n *Node) newTracker(context.Context) error {
+func (n *Node) initTracker() {
 	n.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: n.store, Member: n.store.Address()})
 	raftstore.HandleQuery(n.store, clustersTopic, n.tracker.Report) // see Reports
-	return nil
 }
 
-func (n *Node) newDelivery(context.Context) error {
+func (n *Node) initDelivery() error {
 	n.delivery = &delivery.Observer{
 		Snapshots: n.snapshots, Tracker: n.tracker, OtherMembers: n, Generators: n, CutOff: n.store.CutOff,
 		Now: time.Now, BuildTimeout: 10 * time.Second,

@@ -8,9 +8,9 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// newDNSUpdater creates the DNS updater. Without --dns-config, the updater publishes no names, and reports this
+// initDNSUpdater creates the DNS updater. Without --dns-config, the updater publishes no names, and reports this
 // in the status of each intent that needs one.
-func (n *Node) newDNSUpdater(context.Context) error {
+func (n *Node) initDNSUpdater() error {
 	dc := dnsupdate.Config{Store: n.store, Logger: n.componentLogger("dnsupdate"), Registerer: n.registry}
 	if file := n.config.DNSConfigFile; file != "" {
 		var err error

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// newGenerators creates the updater that calls the external generators.
-func (n *Node) newGenerators(context.Context) error {
+// initGenerators creates the updater that calls the external generators.
+func (n *Node) initGenerators() {
 	gc := generators.DefaultConfig()
 	gc.Store = n.store
 	gc.Logger = n.componentLogger("generators")
@@ -19,7 +19,6 @@ func (n *Node) newGenerators(context.Context) error {
 	gc.AllowPlaintext = n.config.accepts(plaintextGenerators)
 	n.generators = generators.New(gc)
 	raftstore.HandleQuery(n.store, generatorsTopic, n.generators.Report)
-	return nil
 }
 
 // GeneratorReport returns the leader's report on external generators. The report

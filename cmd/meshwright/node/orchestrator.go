@@ -1,7 +1,6 @@
 package node
 
 import (
-	"context"
 	"fmt"
 	"net"
 	"strconv"
@@ -14,9 +13,9 @@ import (
 	"github.com/meshwright/meshwright/internal/network"
 )
 
-// newReporter creates the reporter that notifies orchestrators about this node. The reporter does nothing if no
+// initReporter creates the reporter that notifies orchestrators about this node. The reporter does nothing if no
 // orchestrator is configured.
-func (n *Node) newReporter(context.Context) error {
+func (n *Node) initReporter() error {
 	observers, err := n.config.observers()
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 
 // listenPprof serves Go profiles. It omits the cmdline endpoint, because the command line may contain a
 // password.
-func (n *Node) listenPprof(context.Context) error {
+func (n *Node) listenPprof() error {
 	if n.config.PprofAddr == "" {
 		return nil
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // listenREST starts the REST API.
-func (n *Node) listenREST(context.Context) error {
+func (n *Node) listenREST() error {
 	var err error
 	if n.api, err = n.newAPI(); err != nil {
 		return err

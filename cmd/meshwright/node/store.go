@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/lint"
 )
 
-func (n *Node) openStore(context.Context) error {
+func (n *Node) openStore() error {
 	c := n.config
 	log := n.componentLogger("raftstore")
 	settings, err := c.settings()

@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/server"
 )
 
-func (n *Node) listenXDS(context.Context) error {
+func (n *Node) listenXDS() error {
 	c := n.config
 	resolver, err := clusters.NewResolver(n.store, c.DefaultCluster)
 	if err != nil {

@@ -11,6 +11,9 @@ import (
 
 // canAffect reports whether the changes from old to next may change who can call a service. Besides the service's objects, that
 // depends on the other apps in its clients' namespaces, which may have a client's identity, and on what rollouts hold.
+//
+// For example, catalog admits the app web by its service account. If another group in web's namespace gives its app batch the
+// same account, no object of catalog changes, but batch can now call catalog.
 func canAffect(service intent.Path, old, next *state.State, changes []state.Change) bool {
 	for _, st := range []*state.State{old, next} {
 		namespaces := callerNamespaces(st, service)

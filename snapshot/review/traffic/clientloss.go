@@ -34,7 +34,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		isNew := func(origin intent.Path) bool { return p.state.Get(origin) == nil }
 		switch {
 		case next.state.IsInherited(path) && !p.state.IsInherited(path):
-			if p.allowsLess(next, path) {
+			if next.allowsMoreThan(p, path) {
 				out = append(out, loss{
 					about:   path,
 					opening: name + " would be inherited from the group, and could make more calls to",
@@ -75,14 +75,17 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 	return out
 }
 
-// allowsLess reports whether next allows a client to make requests that p does not allow.
-func (p *protection) allowsLess(next *protection, client intent.Path) bool {
+// allowsMoreThan reports whether p allows a client to make requests that old does not allow.
+func (p *protection) allowsMoreThan(old *protection, client intent.Path) bool {
 	policiesIn := func(p *protection) []object {
 		return slices.DeleteFunc(p.withAction(security.AuthorizationPolicy_ALLOW), func(o object) bool { return clientOf(o) != client })
 	}
-	return slices.ContainsFunc(policiesIn(next), func(after object) bool {
-		return !slices.ContainsFunc(policiesIn(p), func(before object) bool { return p.matchesAll(before, after, p.ports()) })
-	})
+	for _, after := range policiesIn(p) {
+		if !slices.ContainsFunc(policiesIn(old), func(before object) bool { return old.matchesAll(before, after, old.ports()) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // dropsScope reports whether a service loses a scope that is narrower than the default can be.
