@@ -62,6 +62,9 @@ var forbiddenImports = map[string][]string{
 	"snapshot/internal/ambient": {module + "/internal/state", module + "/internal/topology"},
 }
 
+// reviewLayers orders the packages under snapshot/review that judge calls, from the bottom up. Each may import only those before it.
+var reviewLayers = []string{"admit", "internal/clusterclass", "internal/applied", "wording", "traffic", "effect", "guard", "why"}
+
 // listedPackage is a package as go list prints it.
 type listedPackage struct {
 	ImportPath string
@@ -161,6 +164,26 @@ func TestEngineImportsNoReviewer(t *testing.T) {
 				t.Errorf("%s must not depend on %s, not even indirectly: pass in what it needs through its configuration", name, ours)
 			}
 		}
+	}
+}
+
+// TestReviewLayers checks the order in reviewLayers, and that the model of a pod's policies reads no State.
+func TestReviewLayers(t *testing.T) {
+	const review = "snapshot/review/"
+	packages := listPackages(t)
+	for i, name := range reviewLayers {
+		p, exists := packages[review+name]
+		if !exists {
+			t.Errorf("package %s not found", review+name)
+		}
+		for _, higher := range reviewLayers[i+1:] {
+			if slices.Contains(p.Deps, module+"/"+review+higher) {
+				t.Errorf("%s must not depend on %s: move what both need into the lower package", name, higher)
+			}
+		}
+	}
+	if slices.Contains(packages[review+"admit"].Imports, module+"/internal/state") {
+		t.Error("admit must not import internal/state: it judges generated objects, and not documents")
 	}
 }
 

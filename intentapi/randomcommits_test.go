@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // A draft is the content of a repository: the fields of each client, keyed by "OWNER APP", and the routes of each
@@ -66,7 +66,7 @@ type callStatus struct {
 
 // isEarlyCall reports whether the rollout that adds the client has not reached all clusters on the call's way. The call may
 // still work through a group-wide client, or through the route of another client in its namespace, until that client is revoked.
-func isEarlyCall(st *state.State, q traffic.Question) bool {
+func isEarlyCall(st *state.State, q why.Question) bool {
 	client := q.Service + "/clients/" + intent.Path(q.Client)
 	server := q.Cluster
 	if q.Service.Name() == "pay" {
@@ -77,28 +77,28 @@ func isEarlyCall(st *state.State, q traffic.Question) bool {
 }
 
 // evaluateCalls judges sample calls from the objects that are generated for the clusters on their way.
-func evaluateCalls(t *testing.T, st *state.State) map[traffic.Question]callStatus {
-	assigned := traffic.QueryContext{State: st, IsPast: true, CanSee: func(intent.Path, ...intent.Path) bool { return true }}
-	assigned.Confirmed = func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
-		out := map[intent.Path]traffic.Confirmation{}
+func evaluateCalls(t *testing.T, st *state.State) map[why.Question]callStatus {
+	assigned := why.QueryContext{State: st, IsPast: true, CanSee: func(intent.Path, ...intent.Path) bool { return true }}
+	assigned.Confirmed = func(clusters ...intent.Path) map[intent.Path]why.Confirmation {
+		out := map[intent.Path]why.Confirmation{}
 		for _, cluster := range clusters {
-			out[cluster] = traffic.Confirmation{Revision: st.Revision()}
+			out[cluster] = why.Confirmation{Revision: st.Revision()}
 		}
 		return out
 	}
 	assigned.ExplainUnknown = func(intent.Path, intent.Revision) string { return "" }
 
-	calls := map[traffic.Question]callStatus{}
+	calls := map[why.Question]callStatus{}
 	for service := range st.List(intent.KindService, "") {
 		for _, app := range randomApps {
 			for _, request := range [][2]string{{"GET", "/a/1"}, {"GET", "/a/2"}, {"PUT", "/a/1"}, {"GET", "/b"}} {
 				for _, shop := range []string{"shop-1", "shop-3"} {
-					q := traffic.Question{Client: app, Service: service.Path, Cluster: intent.ClusterPath("edge", shop), Method: request[0], Path: request[1]}
-					e, err := traffic.Explain(t.Context(), assigned, q)
+					q := why.Question{Client: app, Service: service.Path, Cluster: intent.ClusterPath("edge", shop), Method: request[0], Path: request[1]}
+					e, err := why.Explain(t.Context(), assigned, q)
 					if err != nil {
 						t.Fatal(err)
 					}
-					calls[q] = callStatus{traffic.Allows(st, q), e.Verdict == response.VerdictAllowed, isEarlyCall(st, q)}
+					calls[q] = callStatus{why.Allows(st, q), e.Verdict == response.VerdictAllowed, isEarlyCall(st, q)}
 				}
 			}
 		}
@@ -152,7 +152,7 @@ func TestRandomCommits(t *testing.T) {
 	}
 }
 
-func compareCalls(t *testing.T, before, after map[traffic.Question]callStatus, isRevocation, isSettled bool) {
+func compareCalls(t *testing.T, before, after map[why.Question]callStatus, isRevocation, isSettled bool) {
 	for q, is := range after {
 		was := before[q]
 		isWithdrawn := was.isDeclared && !is.isDeclared

@@ -505,3 +505,11 @@ func (c *ClusterSpec) RootNamespace() string {
 	}
 	return "istio-system"
 }
+
+// IstioRevision returns the revision of Istio on the cluster, as the label istio.io/rev names it.
+func (c *ClusterSpec) IstioRevision() string {
+	if c.Istio != nil && c.Istio.Revision != "" {
+		return c.Istio.Revision
+	}
+	return "default"
+}

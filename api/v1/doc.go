@@ -49,7 +49,7 @@
 //  6. If a change of the field closes open connections, add it to ConnectionSettings in package snapshot/plan, so that plans
 //     say so.
 //  7. Equivalent clusters share their results. If the field makes the output depend on another property of a cluster, add
-//     that property to the keys in snapshot/plan/class.go and snapshot/review/traffic/class.go.
+//     that property to the keys in snapshot/plan/class.go and snapshot/review/internal/clusterclass/class.go.
 //
 // Then run `make generate` and `make test`, which reports the test cases that the field still lacks. A field that
 // holds a private key must also be redacted from responses, in intentapi/secrets.

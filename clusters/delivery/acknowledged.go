@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // Acknowledged returns, for each of clusters, the revision up to which the cluster has acknowledged its
@@ -32,8 +32,8 @@ func (o *Observer) Acknowledged(ctx context.Context, st *state.State, clusters .
 }
 
 // Confirmations is like [Observer.Acknowledged], but also returns how certain each result is.
-func (o *Observer) Confirmations(ctx context.Context, st *state.State, clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
-	out := make(map[intent.Path]traffic.Confirmation, len(clusters))
+func (o *Observer) Confirmations(ctx context.Context, st *state.State, clusters ...intent.Path) map[intent.Path]why.Confirmation {
+	out := make(map[intent.Path]why.Confirmation, len(clusters))
 	if len(clusters) == 0 {
 		return out
 	}
@@ -51,7 +51,7 @@ func (o *Observer) Confirmations(ctx context.Context, st *state.State, clusters 
 		}
 
 		e := v.evidence(summary)
-		c := traffic.Confirmation{
+		c := why.Confirmation{
 			Revision: e.acknowledgedRevision(h),
 			IsAbsent: e.xds.AwaitsFacts || !v.disconnectedAt(cluster, &e.xds).IsZero(),
 		}

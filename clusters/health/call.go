@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // CallExaminer applies the health findings for two clusters to the explanation of a call between them.
@@ -35,7 +35,7 @@ type CallExaminer struct {
 // examinedCall is one leg of a call.
 type examinedCall struct {
 	*CallExaminer
-	traffic.Leg
+	why.Leg
 	destination    *response.Destination
 	client, server *Report // server is nil if the call reaches no cluster
 	isRemote       bool
@@ -60,7 +60,7 @@ var (
 )
 
 // Examine updates the hops of d according to the findings. It returns notes about missing facts.
-func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes []string) {
+func (x *CallExaminer) Examine(leg why.Leg, d *response.Destination) (notes []string) {
 	if x.State.Get(leg.From) == nil || (leg.To != "" && x.State.Get(leg.To) == nil) {
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 func readAllOn(intent.Path, ...intent.Path) bool { return true }
@@ -35,24 +35,24 @@ func explainRequest(t *testing.T, st *state.State, app, method string, canSeeFac
 
 func explainWith(t *testing.T, examiner *health.CallExaminer, app, method string) *response.Explanation {
 	t.Helper()
-	return explainQuestion(t, examiner, traffic.Question{Client: "p/g0/" + app, Service: fleettest.ServicePath(0, 0), Cluster: topology.ClustersOfApp(examiner.State, fleettest.GroupPath(0), app)[0], Method: method, Path: "/"})
+	return explainQuestion(t, examiner, why.Question{Client: "p/g0/" + app, Service: fleettest.ServicePath(0, 0), Cluster: topology.ClustersOfApp(examiner.State, fleettest.GroupPath(0), app)[0], Method: method, Path: "/"})
 }
 
-func explainQuestion(t testing.TB, examiner *health.CallExaminer, q traffic.Question) *response.Explanation {
+func explainQuestion(t testing.TB, examiner *health.CallExaminer, q why.Question) *response.Explanation {
 	t.Helper()
 	return explainAs(t, examiner, readAllOn, q)
 }
 
-func explainAs(t testing.TB, examiner *health.CallExaminer, canSee func(intent.Path, ...intent.Path) bool, q traffic.Question) *response.Explanation {
+func explainAs(t testing.TB, examiner *health.CallExaminer, canSee func(intent.Path, ...intent.Path) bool, q why.Question) *response.Explanation {
 	t.Helper()
 	st := examiner.State
 	examiner.Load = func(...intent.Path) {}
-	e, err := traffic.Explain(t.Context(), traffic.QueryContext{
+	e, err := why.Explain(t.Context(), why.QueryContext{
 		State: st, CanSee: canSee, Examine: examiner.Examine, Policies: examiner.Policies,
-		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
-			revisions := map[intent.Path]traffic.Confirmation{}
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]why.Confirmation {
+			revisions := map[intent.Path]why.Confirmation{}
 			for _, cluster := range clusters {
-				revisions[cluster] = traffic.Confirmation{Revision: st.Revision()}
+				revisions[cluster] = why.Confirmation{Revision: st.Revision()}
 			}
 			return revisions
 		},
@@ -124,7 +124,7 @@ func TestKubernetesNameWithoutDNSCapture(t *testing.T) {
 		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
 		examiner := &health.CallExaminer{State: m.State(), CanSee: readAllOn, Report: func(cluster intent.Path) *health.Report { return reportOf(m.State(), cluster) }}
 		for _, host := range []string{"svc0.shop", "svc0.shop.mesh.internal"} {
-			e := explainQuestion(t, examiner, traffic.Question{Client: "client", Host: host})
+			e := explainQuestion(t, examiner, why.Question{Client: "client", Host: host})
 			got = append(got, fmt.Sprint(e.Verdict, " ", e.Cause))
 		}
 	}

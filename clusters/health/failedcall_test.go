@@ -12,7 +12,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 var serverPods, clientPods = intent.Pods{Namespace: "shop", Selector: "app=server0"}, intent.Pods{Namespace: "shop", Selector: "app=client"}
@@ -323,7 +323,7 @@ func TestDenialsOfOtherRequests(t *testing.T) {
 
 		st := m.State()
 		examiner := &health.CallExaminer{State: st, CanSee: readAllOn, Report: func(p intent.Path) *health.Report { return reportOf(st, p) }}
-		e := explainQuestion(t, examiner, traffic.Question{
+		e := explainQuestion(t, examiner, why.Question{
 			Client: "p/g0/client", Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(1), Method: "GET", Path: c.asked,
 		})
 		if strings.Contains(e.Message, "denied") != c.want {

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // findApp returns the first placed app that has a matching workload, and that workload. It returns nils if there
@@ -255,17 +255,17 @@ func (c *failedCall) clusterOfCaller(st *state.State, server intent.Path, servic
 
 const maxCachedRequests = 10_000
 
-// A requestKey identifies a question to [traffic.Allows]. It has no cluster, so that a fleet whose clusters all
+// A requestKey identifies a question to [why.Allows]. It has no cluster, so that a fleet whose clusters all
 // report the same call needs one evaluation.
 type requestKey struct {
 	state    *state.State
-	question traffic.Question
+	question why.Question
 }
 
 // allows reports whether the intents certainly allow the request in c from a cluster. If the path is incomplete,
 // they must allow every request that it may stand for.
 func (e *checks) allows(st *state.State, c *failedCall, client, from intent.Path) bool {
-	q := traffic.Question{Client: c.client.String(), Service: c.service, Port: c.port}
+	q := why.Question{Client: c.client.String(), Service: c.service, Port: c.port}
 	hasDenyRules := len(topology.RulesOfClient(st, client, v1.Deny)) > 0
 	isUniform := !hasDenyRules &&
 		intent.Covers(topology.CallsOf(st, c.service, topology.RulesOfClient(st, client, v1.Allow)...), c.requests())
@@ -280,7 +280,7 @@ func (e *checks) allows(st *state.State, c *failedCall, client, from intent.Path
 			clear(e.cache.requests)
 		}
 		q.Cluster = from
-		e.cache.requests[key] = traffic.Allows(st, q)
+		e.cache.requests[key] = why.Allows(st, q)
 	}
 	return e.cache.requests[key]
 }

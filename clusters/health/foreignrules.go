@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/resource"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // These limit the work for the policies of one service, which is quadratic. Each source of a rule is combined with each of its
@@ -20,12 +20,12 @@ import (
 const maxPairs, maxRequests = 256, 4096
 
 // unreported is the result for pods of which no foreign policy is known.
-var unreported = &traffic.ForeignPolicies{}
+var unreported = &why.ForeignPolicies{}
 
 // Policies returns the foreign AuthorizationPolicies of a service's pods on each of clusters. Clusters with the same policies share one
 // value. The policies are known only if current facts have the rules of all of them, and those rules alone decide.
-func (x *CallExaminer) Policies(service *intent.Object, clusters ...intent.Path) []*traffic.ForeignPolicies {
-	out := slices.Repeat([]*traffic.ForeignPolicies{unreported}, len(clusters))
+func (x *CallExaminer) Policies(service *intent.Object, clusters ...intent.Path) []*why.ForeignPolicies {
+	out := slices.Repeat([]*why.ForeignPolicies{unreported}, len(clusters))
 	if x.State.Get(service.Path) == nil {
 		return out
 	}
@@ -42,7 +42,7 @@ func (x *CallExaminer) Policies(service *intent.Object, clusters ...intent.Path)
 	}
 	x.Load(relevant...)
 
-	shared := map[string]*traffic.ForeignPolicies{}
+	shared := map[string]*why.ForeignPolicies{}
 	for i, cluster := range clusters {
 		if !isRelevant(cluster) {
 			continue
@@ -92,12 +92,12 @@ func hasOtherPodPorts(f *intent.WorkloadFacts, spec *v1.ServiceSpec) bool {
 	})
 }
 
-func (x *CallExaminer) parsePolicies(r *Report, f *intent.WorkloadFacts, spec *v1.ServiceSpec) *traffic.ForeignPolicies {
+func (x *CallExaminer) parsePolicies(r *Report, f *intent.WorkloadFacts, spec *v1.ServiceSpec) *why.ForeignPolicies {
 	if !r.canEvaluateRules(f) || hasOtherPodPorts(f, spec) {
-		return &traffic.ForeignPolicies{}
+		return &why.ForeignPolicies{}
 	}
 
-	out := &traffic.ForeignPolicies{IsKnown: true}
+	out := &why.ForeignPolicies{IsKnown: true}
 	var rules []*security.Rule
 	for _, p := range f.ForeignPolicies {
 		if p.Kind != authorizationPolicy {
@@ -109,7 +109,7 @@ func (x *CallExaminer) parsePolicies(r *Report, f *intent.WorkloadFacts, spec *v
 			return c.Namespace == p.Namespace && c.Name == p.Name
 		})
 		if policy == nil || !isAction || p.IsPartial || differsByIstiod {
-			return &traffic.ForeignPolicies{}
+			return &why.ForeignPolicies{}
 		}
 		out.Configs = append(out.Configs, resource.Config{
 			Type: resource.Types[resource.AuthorizationPolicy], Namespace: p.Namespace, Name: p.Name,
@@ -118,7 +118,7 @@ func (x *CallExaminer) parsePolicies(r *Report, f *intent.WorkloadFacts, spec *v
 		rules = append(rules, policy.GetRules()...)
 	}
 	if areTooComplex(rules) {
-		return &traffic.ForeignPolicies{}
+		return &why.ForeignPolicies{}
 	}
 	return out
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 const onAdminPath = `{"rules": [{"to": [{"operation": {"paths": ["/admin"]}}]}]}`
@@ -72,8 +72,8 @@ func (k keptFleet) state(t testing.TB) *state.State {
 	return m.State()
 }
 
-func askForPath(path string) traffic.Question {
-	return traffic.Question{Client: "p/g0/client", Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(1), Method: "GET", Path: path}
+func askForPath(path string) why.Question {
+	return why.Question{Client: "p/g0/client", Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(1), Method: "GET", Path: path}
 }
 
 // TestForeignRules asks about /admin and about another path. Each answer must be right, or unknown.

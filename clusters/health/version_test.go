@@ -11,7 +11,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 func share(weight int, version string) v1.Split {
@@ -97,12 +97,12 @@ func TestVersionsOfAnotherProject(t *testing.T) {
 	canRead := func(p intent.Path) bool { return !p.IsWithin(service.Project()) }
 	canSee := func(_ intent.Path, paths ...intent.Path) bool { return len(paths) == 0 || canRead(paths[0]) }
 	examiner := &health.CallExaminer{State: st, CanSee: canSee, Report: func(p intent.Path) *health.Report { return reportOf(st, p) }}
-	explanation, err := traffic.Explain(t.Context(), traffic.QueryContext{
+	explanation, err := why.Explain(t.Context(), why.QueryContext{
 		State: st, CanSee: canSee, Examine: examiner.Examine,
-		Confirmed: func(...intent.Path) map[intent.Path]traffic.Confirmation {
-			return map[intent.Path]traffic.Confirmation{cluster: {Revision: st.Revision()}}
+		Confirmed: func(...intent.Path) map[intent.Path]why.Confirmation {
+			return map[intent.Path]why.Confirmation{cluster: {Revision: st.Revision()}}
 		},
-	}, traffic.Question{Client: "q/g0/client", Service: service, Cluster: cluster})
+	}, why.Question{Client: "q/g0/client", Service: service, Cluster: cluster})
 	if err != nil {
 		t.Fatal(err)
 	}

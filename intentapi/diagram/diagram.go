@@ -10,7 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
 // diagram holds the frames, boxes and arrows of a call graph, independent of the output format.
@@ -143,7 +143,7 @@ func (a *arrow) add(c *response.Call, from, to box) {
 			isUncertain = isUncertain || (o.Verdict == response.VerdictUnknown && !o.IsPassable())
 		}
 		for _, access := range w.Access {
-			for _, text := range traffic.DescribeRules(&access) {
+			for _, text := range wording.DescribeRules(&access) {
 				if !slices.Contains(rules, text) {
 					rules = append(rules, text)
 				}

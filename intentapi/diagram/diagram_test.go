@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // TestDiagrams renders the fleet in testdata/fleet.yaml in each format, and compares the results with golden files.
@@ -23,17 +24,17 @@ func TestDiagrams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	inSync := traffic.QueryContext{
+	inSync := why.QueryContext{
 		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
-		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
-			revisions := map[intent.Path]traffic.Confirmation{}
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]why.Confirmation {
+			revisions := map[intent.Path]why.Confirmation{}
 			for _, cluster := range clusters {
-				revisions[cluster] = traffic.Confirmation{Revision: st.Revision()}
+				revisions[cluster] = why.Confirmation{Revision: st.Revision()}
 			}
 			return revisions
 		},
 	}
-	if err := traffic.AddOutcomes(t.Context(), inSync, g, ""); err != nil {
+	if err := why.AddOutcomes(t.Context(), inSync, g, ""); err != nil {
 		t.Fatal(err)
 	}
 	svg, err := SVG(g)

@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
 // A rowBuilder builds the rows of one page of a table. All objects of a kind have the same columns.
@@ -218,7 +218,7 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 func (b *rowBuilder) addRoute(spec *v1.RouteSpec) {
 	var matches, effects []string
 	for _, m := range spec.Match {
-		matches = append(matches, traffic.DescribeMatch(m))
+		matches = append(matches, wording.DescribeMatch(m))
 	}
 	if len(matches) == 0 {
 		matches = []string{"all calls"}
@@ -393,7 +393,7 @@ func describeClientRule(spec *v1.ClientRuleSpec) string {
 			p.Users = append(p.Users, u.Issuer)
 		}
 	}
-	text := traffic.DescribePermission(&p)
+	text := wording.DescribePermission(&p)
 	if len(p.Methods)+len(p.Paths) == 0 {
 		text = strings.TrimSpace("all calls " + text)
 	}

@@ -8,14 +8,14 @@ import (
 	"github.com/meshwright/meshwright/internal/meshca"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // strandedAgents returns a loss if the write removes an agent CA that an active cluster may depend on.
 //
 // An agent learns of a new CA only together with a certificate from it, and accepts no later revision before that. Its
 // report on such a revision therefore shows that it needs no earlier CA.
-func (w *write) strandedAgents(confirmed []intent.Path) (report traffic.LossReport) {
+func (w *write) strandedAgents(confirmed []intent.Path) (report guard.LossReport) {
 	st := w.diff.Old
 	if !slices.ContainsFunc(w.diff.Changes, func(c state.Change) bool { return c.Path == intent.AgentCAPath && c.Old != nil }) {
 		return report

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // maxOverwrites limits the effects that overwrites lists.
@@ -33,7 +33,7 @@ func (w *write) readmissions() []state.Revocation {
 
 // overwrites reports the decisions from outside an apply set that the write would overrule, except for the objects in
 // consented. [Consent.ToAll] does not cover them, because a pipeline may set it for every commit.
-func (w *write) overwrites(consented []intent.Path) (report traffic.LossReport) {
+func (w *write) overwrites(consented []intent.Path) (report guard.LossReport) {
 	for _, r := range w.readmissions() {
 		if slices.Contains(consented, r.Path) { // the name of its group may have been given for another reason
 			continue
@@ -65,7 +65,7 @@ func (w *write) overwrites(consented []intent.Path) (report traffic.LossReport) 
 
 // emptiedSet reports a loss for a write that prunes an apply set to nothing, unless each deletion is in consented. An input
 // without documents is more often the result of a failed command than a decision.
-func (w *write) emptiedSet(consented []intent.Path) (report traffic.LossReport) {
+func (w *write) emptiedSet(consented []intent.Path) (report guard.LossReport) {
 	for _, op := range w.command.Ops {
 		if op.Method == intent.Delete && !slices.ContainsFunc(consented, op.Path.IsWithin) {
 			report.Objects = append(report.Objects, op.Path)

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // maxClusterBatch is the number of existing clusters that a write may reconfigure through their records without
@@ -17,7 +17,7 @@ const maxClusterBatch = 10
 
 // addLargeBatch adds a loss to report if the write edits too many cluster records that are not in consented. The loss is
 // not confirmed by name, because the list would be too long.
-func (w *write) addLargeBatch(ctx context.Context, report *traffic.LossReport, consented []intent.Path) error {
+func (w *write) addLargeBatch(ctx context.Context, report *guard.LossReport, consented []intent.Path) error {
 	edits := slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool {
 		isEdit := c.Path.Kind() == intent.KindCluster && c.Effect() == intent.Updated
 		if !isEdit {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // A Confirmation is consent that counts for only one change, so that it can stay in a file without confirming a later
@@ -81,7 +81,7 @@ func (w *write) identifyChange() (string, error) {
 }
 
 // describeLosses returns the report's effects, followed by the way to confirm them.
-func (w *write) describeLosses(report traffic.LossReport) []string {
+func (w *write) describeLosses(report guard.LossReport) []string {
 	if w.changeID == "" || len(report.Effects) == 0 {
 		return report.Lines()
 	}
@@ -89,7 +89,7 @@ func (w *write) describeLosses(report traffic.LossReport) []string {
 }
 
 // confirmationOf returns the entry NAMES@CHANGE that confirms the report's losses, or "" if the write accepts none.
-func (w *write) confirmationOf(report traffic.LossReport) string {
+func (w *write) confirmationOf(report guard.LossReport) string {
 	if w.changeID == "" {
 		return ""
 	}

@@ -9,12 +9,12 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // cutOffIstiods returns a loss for each change of a cluster record after which the hub would turn away an istiod that is
 // connected to it directly. Such an istiod would keep its configuration, but miss all revocations and fail to restart.
-func (w *write) cutOffIstiods(ctx context.Context, confirmed []intent.Path) (report traffic.LossReport) {
+func (w *write) cutOffIstiods(ctx context.Context, confirmed []intent.Path) (report guard.LossReport) {
 	for _, c := range w.diff.Changes {
 		if w.Connections == nil || !narrowsDirectAccess(c) || slices.Contains(confirmed, c.Path) {
 			continue

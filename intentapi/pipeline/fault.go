@@ -7,8 +7,8 @@ import (
 	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // maxFaults limits the faults that a rejection lists.
@@ -16,7 +16,7 @@ const maxFaults = 20
 
 // newFaults reports the settings that the write introduces, and that are certainly void or wider than they say. It omits
 // those of the services in consented. [Consent.ToAll] does not cover them, because a pipeline may set it for every commit.
-func (w *write) newFaults(ctx context.Context, consented []intent.Path) (report traffic.LossReport, _ error) {
+func (w *write) newFaults(ctx context.Context, consented []intent.Path) (report guard.LossReport, _ error) {
 	isUrgent := w.decision.Reverted != "" || (w.decision.RevokesInGroups && !lint.OnlyDeniesNothing(w.diff.Changes))
 	if len(w.Documents) == 0 || isUrgent {
 		return report, nil

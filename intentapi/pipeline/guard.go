@@ -11,13 +11,14 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/effect"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // Consent specifies which losses of authorization policies or routes a write's author has confirmed.
 type Consent struct {
 	ToAll     bool
-	ToObjects []intent.Path // see [traffic.Losses]; a restore needs ToAll
+	ToObjects []intent.Path // see [guard.Losses]; a restore needs ToAll
 
 	// IsImplied turns all losses into warnings. It is for requests that only delete explicitly named objects,
 	// and for EMCO's clients, which can't confirm.
@@ -69,10 +70,10 @@ func guardLosses(ctx context.Context, w *write) error {
 }
 
 // unconfirmedLosses returns the write's losses that consent does not cover.
-func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report traffic.LossReport, err error) {
+func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report guard.LossReport, err error) {
 	isUrgent := w.isOnlyRevert() || w.decision.IsRevocation // a revert is like an abort, which needs no confirmation either
 	if !consent.ToAll && (!isUrgent || w.EmptiesSet) {
-		if report, err = traffic.Losses(ctx, w.diff, consent.ToObjects, w.caller.CanSee); err != nil {
+		if report, err = guard.Losses(ctx, w.diff, consent.ToObjects, w.caller.CanSee); err != nil {
 			return report, err
 		}
 		w.addLiveRetirements(ctx, &report)
@@ -105,18 +106,18 @@ func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report 
 
 // addConfirmedObjects adds the objects that the write's consent covers to those that a report asks to confirm, because the
 // author replaces the one list with the other. The lines of a confirmation file add up instead.
-func (w *write) addConfirmedObjects(ctx context.Context, report *traffic.LossReport) error {
+func (w *write) addConfirmedObjects(ctx context.Context, report *guard.LossReport) error {
 	hasConsent := w.Consent.ToAll || len(w.Consent.ToObjects) > 0
 	if !hasConsent || len(report.Objects) == 0 || w.changeID != "" {
 		return nil
 	}
 	trial := *w // the summary of the refusal must describe only the remaining losses
 	all, err := trial.unconfirmedLosses(ctx, Consent{})
-	addLosses(report, traffic.LossReport{Objects: all.Objects})
+	addLosses(report, guard.LossReport{Objects: all.Objects})
 	return err
 }
 
-func addLosses(report *traffic.LossReport, more traffic.LossReport) {
+func addLosses(report *guard.LossReport, more guard.LossReport) {
 	if hasHiddenLoss := len(report.Effects) > 0 && report.Objects == nil; !hasHiddenLoss && len(more.Objects) > 0 {
 		report.Objects = slices.Compact(slices.Sorted(slices.Values(append(more.Objects, report.Objects...))))
 	}
@@ -124,7 +125,7 @@ func addLosses(report *traffic.LossReport, more traffic.LossReport) {
 }
 
 // rejectLosses returns the error for a write whose losses are not confirmed.
-func (w *write) rejectLosses(report traffic.LossReport) error {
+func (w *write) rejectLosses(report guard.LossReport) error {
 	summary := cmp.Or(report.Summary, "this change would remove protection or routes from a cluster")
 	remedy := "confirm it with --confirm or ?confirm=true"
 	switch {
@@ -168,7 +169,7 @@ func isRetirement(c state.Change) bool { return c.New.IsRetired() && !c.Old.IsRe
 // confirmedLosses returns the declarations of the calls that a rollout of d breaks. The rollout starts only if
 // [guardLosses] finds that its author has confirmed all of them.
 func confirmedLosses(ctx context.Context, d *diff.Diff) (declarations []intent.Path, _ error) {
-	calls, err := traffic.LostCalls(ctx, d, nil)
+	calls, err := effect.LostCalls(ctx, d, nil)
 	for _, call := range calls {
 		declarations = append(declarations, call.Declaration)
 	}

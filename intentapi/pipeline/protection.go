@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 	"github.com/meshwright/meshwright/snapshot/review/protection"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // maxApprovals limits the reasons that a write's refusal lists.
@@ -124,7 +124,7 @@ func (w *write) isConfined() bool {
 }
 
 // endedProtections reports each namespace that a project stops protecting, unless the project is in consented.
-func (w *write) endedProtections(consented []intent.Path) (report traffic.LossReport) {
+func (w *write) endedProtections(consented []intent.Path) (report guard.LossReport) {
 	for _, c := range w.diff.Changes {
 		if c.Path.Kind() != intent.KindProject || c.Old == nil || slices.Contains(consented, c.Path) {
 			continue

@@ -6,12 +6,12 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // addLiveRetirements adds a loss to report for each cluster record that retires a connected cluster.
 // Confirming that loss corresponds to the force parameter of a request to retire a cluster.
-func (w *write) addLiveRetirements(ctx context.Context, report *traffic.LossReport) {
+func (w *write) addLiveRetirements(ctx context.Context, report *guard.LossReport) {
 	var clusters []intent.Path
 	for _, op := range w.command.Ops {
 		isUnconfirmed := op.Retires() && !slices.Contains(w.Consent.ToObjects, op.Path)

@@ -18,9 +18,9 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/review/effect"
 	"github.com/meshwright/meshwright/snapshot/review/grant"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // lintIntents warns about valid but risky settings, and about problems on individual clusters. For a write that
@@ -68,7 +68,7 @@ func warnOfClusterDrains(_ context.Context, w *write) (out []warning.Warning, _ 
 	if w.DryRun {
 		return nil, nil
 	}
-	for _, drain := range traffic.ClusterDrains(w.diff.Old, w.diff.New, w.diff.Changes) {
+	for _, drain := range effect.ClusterDrains(w.diff.Old, w.diff.New, w.diff.Changes) {
 		out = append(out, warning.New(warning.ConnectionsClosed, "", drain.Describe(w.describeClusters(drain.Clusters))))
 	}
 	return out, nil

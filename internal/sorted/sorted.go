@@ -2,6 +2,7 @@
 package sorted
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 )
@@ -47,3 +48,23 @@ func Contains[S ~string](list []S, element S) bool {
 	_, isFound := slices.BinarySearch(list, element)
 	return isFound
 }
+
+// Without returns the elements of list that are not in others. Both lists must be sorted.
+func Without[T cmp.Ordered](list, others []T) []T {
+	if slices.Equal(list, others) {
+		return nil
+	}
+	var out []T
+	for _, element := range list {
+		for len(others) > 0 && others[0] < element {
+			others = others[1:]
+		}
+		if len(others) == 0 || others[0] != element {
+			out = append(out, element)
+		}
+	}
+	return out
+}
+
+// Keys returns the keys of a map, in order.
+func Keys[K ~string, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }

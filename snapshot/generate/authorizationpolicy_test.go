@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/resource"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // Paths of the objects that TestDeletions changes.
@@ -142,7 +142,7 @@ func TestDeletions(t *testing.T) {
 				if err == nil {
 					err = m.Apply(op)
 				}
-				report, _ := traffic.Losses(t.Context(), diff.New(old, m.State(), old.ChangesTo(m.State(), []intent.Path{op.Path})), nil, nil)
+				report, _ := guard.Losses(t.Context(), diff.New(old, m.State(), old.ChangesTo(m.State(), []intent.Path{op.Path})), nil, nil)
 				losses = report.Effects
 			}
 			var rejection *intent.Error

@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/review/effect"
 	"github.com/meshwright/meshwright/snapshot/review/lint"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // An order assigns each cluster to a wave, and to a step within that wave, so that the dependencies are
@@ -41,7 +41,7 @@ type part struct {
 
 // A link is a dependency between two parts.
 type link struct {
-	*traffic.Dependency
+	*effect.Dependency
 	client, server *part
 }
 
@@ -67,7 +67,7 @@ func (c *component) size() int {
 }
 
 // inOrder returns the two sides of a dependency in the order in which they must receive the change.
-func inOrder[T any](d *traffic.Dependency, client, server T) (first, second T) {
+func inOrder[T any](d *effect.Dependency, client, server T) (first, second T) {
 	if d.IsAdded {
 		return server, client
 	}
@@ -76,7 +76,7 @@ func inOrder[T any](d *traffic.Dependency, client, server T) (first, second T) {
 
 // newOrder orders clusters, which must be in path order, staying as close to the chosen waves as possible. It
 // fails if clusters in different waves depend on each other in a cycle.
-func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) (*order, error) {
+func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]int, dependencies []effect.Dependency) (*order, error) {
 	o := &order{}
 	o.findParts(clusters, chosen, dependencies)
 	o.findComponents()
@@ -114,7 +114,7 @@ func renameError(d *diff.Diff) error {
 
 // findParts splits each dependency's cluster groups, and all remaining clusters, into parts by their chosen
 // waves.
-func (o *order) findParts(clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) {
+func (o *order) findParts(clusters []intent.Path, chosen map[intent.Path]int, dependencies []effect.Dependency) {
 	partsOf := map[intent.Path][]*part{} // for each cluster, the parts of its group
 	divide := func(group []intent.Path) []*part {
 		if partsOf[group[0]] != nil {
@@ -211,7 +211,7 @@ func (o *order) steps() []waves.Step {
 	}
 	required := map[*part][]waves.Phase{}
 	for _, e := range o.links {
-		if e.Need == traffic.ByName { // these calls fail anyway while their server is offline
+		if e.Need == effect.ByName { // these calls fail anyway while their server is offline
 			continue
 		}
 		phase := waves.RollingBack

@@ -10,7 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/effect"
 )
 
 // TestOrderOfGroups checks that dependencies between groups of clusters produce the same steps as dependencies
@@ -29,19 +29,19 @@ func TestOrderOfGroups(t *testing.T) {
 			}
 			clusters, groups = append(clusters, group...), append(groups, group)
 		}
-		var grouped, pairs []traffic.Dependency
+		var grouped, pairs []effect.Dependency
 		for range rapid.IntRange(0, 4).Draw(t, "dependencies") {
-			d := traffic.Dependency{
+			d := effect.Dependency{
 				Clients: rapid.SampledFrom(groups).Draw(t, "clients"), Servers: rapid.SampledFrom(groups).Draw(t, "servers"), IsAdded: rapid.Bool().Draw(t, "isAdded"),
 			}
 			grouped = append(grouped, d)
 			for client := range slices.Chunk(d.Clients, 1) {
 				for server := range slices.Chunk(d.Servers, 1) {
-					pairs = append(pairs, traffic.Dependency{Clients: client, Servers: server, IsAdded: d.IsAdded})
+					pairs = append(pairs, effect.Dependency{Clients: client, Servers: server, IsAdded: d.IsAdded})
 				}
 			}
 		}
-		outcome := func(dependencies []traffic.Dependency) any {
+		outcome := func(dependencies []effect.Dependency) any {
 			o, err := newOrder(st, clusters, chosen, dependencies)
 			if err != nil {
 				return "no safe order"

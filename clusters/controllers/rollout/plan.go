@@ -19,15 +19,16 @@ import (
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/admission"
+	"github.com/meshwright/meshwright/snapshot/review/effect"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // impact is the effect of a change on the order of clusters.
 type impact struct {
 	units        []intent.Path
-	clusters     []intent.Path        // the clusters whose objects change, in path order
-	dependencies []traffic.Dependency // the dependencies between those clusters
-	renameError  error                // replaces the error if there is no order that keeps all calls working
+	clusters     []intent.Path       // the clusters whose objects change, in path order
+	dependencies []effect.Dependency // the dependencies between those clusters
+	renameError  error               // replaces the error if there is no order that keeps all calls working
 }
 
 // isOfOtherTenant reports whether the intent p is in a project that has tenants and is not one of the rollout's
@@ -49,7 +50,7 @@ func newImpact(ctx context.Context, d *diff.Diff, units, draining []intent.Path)
 	clusters = slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
 		return isPlanned(d.Old.Get(cluster)) && isPlanned(d.New.Get(cluster))
 	})
-	all, err := traffic.Dependencies(ctx, d.Old, d.New, units)
+	all, err := effect.Dependencies(ctx, d.Old, d.New, units)
 	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, intent.Errorf(intent.Invalid,
 			"the change affects too many pairs of calling and serving clusters to order them: roll out fewer services at a time")
@@ -74,7 +75,7 @@ func newImpact(ctx context.Context, d *diff.Diff, units, draining []intent.Path)
 
 // withNeededServers returns the changed clusters, and the candidates on which they start to depend, in path order.
 // changed and candidates must be in path order.
-func withNeededServers(changed, candidates []intent.Path, dependencies []traffic.Dependency) []intent.Path {
+func withNeededServers(changed, candidates []intent.Path, dependencies []effect.Dependency) []intent.Path {
 	isChanged := func(p intent.Path) bool { return hasPath(changed, p) }
 	out := slices.Clone(changed)
 	isDone := map[intent.Path]bool{} // by the first cluster of a group of servers
@@ -185,10 +186,10 @@ func CheckReporting(st *state.State, steps []waves.Step) []warning.Warning {
 func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []waves.Step, warnings []warning.Warning, err error) {
 	o, err := newOrder(st, i.clusters, chosen, i.dependencies)
 	if err != nil && i.renameError == nil { // a withdrawn call may as well fail early
-		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.OnFailover))
+		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(effect.OnFailover))
 	}
 	if err != nil && i.renameError == nil { // clusters that fail over to each other can't all come first
-		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(traffic.ByName))
+		o, err = newOrder(st, i.clusters, chosen, i.neededAtLeast(effect.ByName))
 		warnings = append(warnings, warning.New(warning.FailoverAcrossWaves, "",
 			"clusters in different waves fail over to each other: until all of them have the change, a call that fails over may be refused"))
 	}
@@ -198,8 +199,8 @@ func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []wav
 	return o.steps(), append(warnings, o.warnings(st)...), nil
 }
 
-func (i *impact) neededAtLeast(need traffic.Need) []traffic.Dependency {
-	return slices.DeleteFunc(slices.Clone(i.dependencies), func(d traffic.Dependency) bool { return d.Need < need })
+func (i *impact) neededAtLeast(need effect.Need) []effect.Dependency {
+	return slices.DeleteFunc(slices.Clone(i.dependencies), func(d effect.Dependency) bool { return d.Need < need })
 }
 
 // FindOverlapping returns the rollouts in others that affect any of the services in units, where units and
@@ -343,7 +344,7 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 		return record == nil || isPlanned(record)
 	}
 
-	for _, d := range change.neededAtLeast(traffic.Always) {
+	for _, d := range change.neededAtLeast(effect.Always) {
 		firsts, seconds := inOrder(&d, d.Clients, d.Servers)
 		firsts = slices.DeleteFunc(slices.Clone(firsts), isNew)
 		if len(firsts) == 0 {
@@ -361,7 +362,7 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 
 // verifyCalls returns an error if d breaks a call whose declaration is neither confirmed nor ignored.
 func verifyCalls(ctx context.Context, d *diff.Diff, confirmed []intent.Path, isIgnored func(intent.Path) bool) error {
-	calls, err := traffic.LostCalls(ctx, d, func(p intent.Path) bool { return !isIgnored(p) })
+	calls, err := effect.LostCalls(ctx, d, func(p intent.Path) bool { return !isIgnored(p) })
 	for _, call := range calls {
 		if !isIgnored(call.Declaration) && !slices.Contains(confirmed, call.Declaration) {
 			return errors.New("the rollout's author has not confirmed this loss: " + call.Describe(d.Old))

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // getAppCalls lists an app's declared calls, and the calls from and to the app that proxies have reported.
@@ -22,7 +22,7 @@ func getAppCalls(r *request) (*rest.Response, error) {
 		return nil, rest.InvalidParameter("app", "must name an app")
 	}
 	in, examiner := r.queryContext()
-	out, err := traffic.ListAppCalls(r.Context, in, traffic.Question{Client: r.Gin.Query("app"), Cluster: cluster})
+	out, err := why.ListAppCalls(r.Context, in, why.Question{Client: r.Gin.Query("app"), Cluster: cluster})
 	if err != nil {
 		return nil, err
 	}

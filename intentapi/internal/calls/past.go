@@ -6,7 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 const offlineNote = "The hub keeps no history of acknowledgments or health. A cluster that was offline may still have used an older configuration."
@@ -33,7 +33,7 @@ func (r *request) pastNotes() []string {
 }
 
 // pastQueryContext returns the sources for explaining the calls in st, which is from the history.
-func (r *request) pastQueryContext(st *state.State) traffic.QueryContext {
+func (r *request) pastQueryContext(st *state.State) why.QueryContext {
 	explainUnknown := func(cluster intent.Path, revision intent.Revision) string {
 		if record := st.Get(cluster); record != nil && record.IsShutOut() {
 			return "it was " + record.ShutOutReason() + ", and kept an older configuration"
@@ -42,12 +42,12 @@ func (r *request) pastQueryContext(st *state.State) traffic.QueryContext {
 		}
 		return ""
 	}
-	return traffic.QueryContext{
+	return why.QueryContext{
 		State: st, IsPast: true, CanSee: r.CanSee, ExplainUnknown: explainUnknown,
-		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
-			assigned := make(map[intent.Path]traffic.Confirmation, len(clusters))
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]why.Confirmation {
+			assigned := make(map[intent.Path]why.Confirmation, len(clusters))
 			for _, cluster := range clusters {
-				assigned[cluster] = traffic.Confirmation{
+				assigned[cluster] = why.Confirmation{
 					Revision: st.Revision(),
 					IsAbsent: explainUnknown(cluster, st.Revision()) != "",
 				}

@@ -1,6 +1,6 @@
 // Package calls serves the routes that explain which calls are allowed and why, now or at an earlier revision.
 //
-// Start with [Service.Routes]. The handlers read the question, and package traffic answers it.
+// Start with [Service.Routes]. The handlers read the question, and the packages traffic and why answer it.
 package calls
 
 import (

@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // getTraffic returns the call graph. For the fleet it is based on the stored intents, and for one cluster on
@@ -68,7 +69,7 @@ func (r *request) evaluateGraph(st *state.State, q traffic.Query) (*response.Tra
 		return nil, err
 	}
 	in, _ := r.queryContext()
-	return graph, traffic.AddOutcomes(r.Context, in, graph, q.Cluster)
+	return graph, why.AddOutcomes(r.Context, in, graph, q.Cluster)
 }
 
 // drawGraph returns the call graph with its drawing, or only its size if the graph is too large to draw.

@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // maxCallPathBytes limits the request path in a query, because the path is matched against every pattern.
@@ -51,7 +52,7 @@ func getExplanation(r *request) (*rest.Response, error) {
 	}
 
 	in, examiner := r.queryContext()
-	e, err := traffic.Explain(r.Context, in, q)
+	e, err := why.Explain(r.Context, in, q)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +71,7 @@ func getCallers(r *request) (*rest.Response, error) {
 	}
 	q.Path = "" // the rows cover all requests
 	in, _ := r.queryContext()
-	callers, err := traffic.ListCallers(r.Context, in, q)
+	callers, err := why.ListCallers(r.Context, in, q)
 	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, tooManyCallers()
 	} else if err != nil {
@@ -86,7 +87,7 @@ func tooManyCallers() error {
 
 // serviceQuestion reads the service, the port and the callers' cluster from the query. If the service is a
 // URL, it also reads the URL's path.
-func (r *request) serviceQuestion() (q traffic.Question, err error) {
+func (r *request) serviceQuestion() (q why.Question, err error) {
 	service := r.Gin.Query("service")
 	if namesObject(service) {
 		if q.Service, err = r.ObjectParameter("service"); err != nil {
@@ -128,7 +129,7 @@ var defaultPorts = map[string]int{"http": 80, "https": 443}
 
 // parseAddress sets q's host, port and path from a URL, whose scheme is optional. It reports whether the URL is
 // valid.
-func parseAddress(address string, q *traffic.Question) bool {
+func parseAddress(address string, q *why.Question) bool {
 	if !strings.Contains(address, "://") {
 		address = "//" + address
 	}
@@ -152,15 +153,15 @@ func parseAddress(address string, q *traffic.Question) bool {
 
 // queryContext returns the sources for explaining calls, and the examiner that applies the clusters' facts to them.
 // The past has no facts, and therefore no examiner.
-func (r *request) queryContext() (traffic.QueryContext, *health.CallExaminer) {
+func (r *request) queryContext() (why.QueryContext, *health.CallExaminer) {
 	if r.Present != nil {
 		return r.pastQueryContext(r.State), nil
 	}
 	examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
-	return traffic.QueryContext{
+	return why.QueryContext{
 		State: r.State, Now: r.Now(), CanSee: r.CanSee,
 		Examine: examiner.Examine, FactKeys: examiner.Keys, Policies: examiner.Policies,
-		Confirmed: func(clusters ...intent.Path) map[intent.Path]traffic.Confirmation {
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]why.Confirmation {
 			return r.Delivery.Confirmations(r.Context, r.State, clusters...)
 		},
 		ExplainUnknown: func(cluster intent.Path, confirmed intent.Revision) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/secrets"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/review/effect"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
@@ -28,9 +29,9 @@ func (r *Request) PreviewChanges(
 	}
 	out.Objects = []response.ObjectChange{}
 	out.IsFiltered = !r.CanReadAllProjects()
-	err = traffic.AddEffects(r.Context, out, d, canSee)
+	err = effect.AddEffects(r.Context, out, d, canSee)
 	if err == nil && out.IsFiltered {
-		err = traffic.AddForeignCalls(r.Context, out, d, canSee)
+		err = effect.AddForeignCalls(r.Context, out, d, canSee)
 	}
 	if errors.Is(err, traffic.ErrTooLarge) {
 		out.Warnings = append(out.Warnings, warning.New(warning.PreviewOmitsCalls, "",

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/review/effect"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
@@ -48,7 +49,7 @@ func (r *request) addPendingCalls(cluster intent.Path, pending *response.Pending
 	}
 
 	var preview response.Preview
-	err := traffic.AddEffects(r.Context, &preview, diff.New(from, to, changes), includes)
+	err := effect.AddEffects(r.Context, &preview, diff.New(from, to, changes), includes)
 	if errors.Is(err, traffic.ErrTooLarge) {
 		pending.HasTooManyCalls = true
 		return nil

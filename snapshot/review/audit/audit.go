@@ -1,4 +1,4 @@
-// Package audit answers who could call a service during a period. It walks back through the history, and asks package traffic
+// Package audit answers who could call a service during a period. It walks back through the history, and asks package why
 // for the service's callers at each revision that can affect them.
 //
 // Start with [ListPeriods].
@@ -16,16 +16,16 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // A Query asks for the callers of a service during a period.
 type Query struct {
-	traffic.Question // its Service must be set
-	From             intent.Revision
-	To               *state.State // the State at the end of the period
+	why.Question // its Service must be set
+	From         intent.Revision
+	To           *state.State // the State at the end of the period
 	// ContextOf returns the sources for explaining the calls in an earlier State.
-	ContextOf func(*state.State) traffic.QueryContext
+	ContextOf func(*state.State) why.QueryContext
 	// IsExhausted reports whether to stop after that many revisions have been evaluated.
 	IsExhausted func(evaluated int) bool
 }
@@ -115,7 +115,7 @@ func (q *Query) accessIn(ctx context.Context, st *state.State) (map[access]respo
 	if st.Get(q.Service) == nil && len(st.RolloutsHolding(q.Service)) == 0 {
 		return unknown("the service was not declared, so it had no policies"), nil
 	}
-	callers, err := traffic.ListCallers(ctx, q.ContextOf(st), q.Question)
+	callers, err := why.ListCallers(ctx, q.ContextOf(st), q.Question)
 	if rejection, isRejection := errors.AsType[*intent.Error](err); isRejection { // for example, it lacked the port
 		return unknown(rejection.Detail), nil
 	} else if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 )
 
 // TestOnlyRelevantRevisions changes another namespace between the changes to a service, and limits the evaluations.
@@ -39,15 +39,15 @@ func TestOnlyRelevantRevisions(t *testing.T) {
 	} {
 		evaluations := 0
 		periods, err := ListPeriods(t.Context(), Query{
-			Question: traffic.Question{Service: path}, From: start, To: st,
+			Question: why.Question{Service: path}, From: start, To: st,
 			IsExhausted: func(evaluated int) bool { return evaluated >= limit },
-			ContextOf: func(st *state.State) traffic.QueryContext {
+			ContextOf: func(st *state.State) why.QueryContext {
 				evaluations++
-				return traffic.QueryContext{
+				return why.QueryContext{
 					State: st, IsPast: true, CanSee: func(intent.Path, ...intent.Path) bool { return true },
 					ExplainUnknown: func(intent.Path, intent.Revision) string { return "" },
-					Confirmed: func(...intent.Path) map[intent.Path]traffic.Confirmation {
-						return map[intent.Path]traffic.Confirmation{intent.ClusterPath("edge", "dc"): {Revision: st.Revision()}}
+					Confirmed: func(...intent.Path) map[intent.Path]why.Confirmation {
+						return map[intent.Path]why.Confirmation{intent.ClusterPath("edge", "dc"): {Revision: st.Revision()}}
 					},
 				}
 			},

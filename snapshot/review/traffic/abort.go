@@ -9,20 +9,14 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/review/admit"
 )
 
-// delivers reports whether some calls that take w reach the service.
-func delivers(w response.Way) bool { return w.Possible && w.AbortedBy == "" }
+// Delivers reports whether some calls that take w reach the service.
+func Delivers(w response.Way) bool { return w.Possible && w.AbortedBy == "" }
 
-func abortWords(w *response.Way) []string {
-	if w.AbortedBy == "" {
-		return nil
-	}
-	return []string{"route " + w.AbortedBy.Name() + " aborts all of these calls"}
-}
-
-// alwaysAborts reports whether route answers each of its requests with an injected error.
-func alwaysAborts(route *plan.CallRoute) bool {
+// AlwaysAborts reports whether route answers each of its requests with an injected error.
+func AlwaysAborts(route *plan.CallRoute) bool {
 	return route.Spec != nil && route.Spec.Fault != nil && route.Spec.Fault.Abort != nil && route.Spec.Fault.Abort.Percent >= 100
 }
 
@@ -31,9 +25,9 @@ func alwaysAborts(route *plan.CallRoute) bool {
 func findAbortingRoute(routes []plan.CallRoute, access []response.Access, prefix string) (rule intent.Path) {
 	// Permissions apply to the rewritten path, so they don't say which requests the caller sends.
 	rewrites := func(r plan.CallRoute) bool {
-		return r.Spec != nil && r.Spec.Rewrite != nil && r.Spec.Rewrite.Path != "" && !alwaysAborts(&r)
+		return r.Spec != nil && r.Spec.Rewrite != nil && r.Spec.Rewrite.Path != "" && !AlwaysAborts(&r)
 	}
-	if !slices.ContainsFunc(routes, func(r plan.CallRoute) bool { return alwaysAborts(&r) }) || slices.ContainsFunc(routes, rewrites) {
+	if !slices.ContainsFunc(routes, func(r plan.CallRoute) bool { return AlwaysAborts(&r) }) || slices.ContainsFunc(routes, rewrites) {
 		return ""
 	}
 	orElse := func(values []string, fallback string) []string {
@@ -60,18 +54,18 @@ func findAbortingRoute(routes []plan.CallRoute, access []response.Access, prefix
 // abortingRouteOf is like [findAbortingRoute], for the requests with method whose path matches pattern. method may be "" for any.
 func abortingRouteOf(routes []plan.CallRoute, method, pattern string) intent.Path {
 	for i := range routes {
-		matches := truthOf(len(routes[i].Match) == 0)
+		matches := admit.TruthOf(len(routes[i].Match) == 0)
 		for _, m := range routes[i].Match {
-			block := min(matchAttribute(method, m.Methods, nil, matchesPattern), matchPathPattern(m.Path, pattern))
+			block := min(admit.MatchAttribute(method, m.Methods, nil, admit.MatchesPattern), matchPathPattern(m.Path, pattern))
 			if len(m.Headers)+len(m.QueryParams)+len(m.SourceLabels) > 0 {
-				block = min(block, maybe)
+				block = min(block, admit.Maybe)
 			}
 			matches = max(matches, block)
 		}
-		if matches != never && !alwaysAborts(&routes[i]) {
+		if matches != admit.Never && !AlwaysAborts(&routes[i]) {
 			return ""
 		}
-		if matches == always {
+		if matches == admit.Always {
 			return routes[i].Rule
 		}
 	}
@@ -79,22 +73,22 @@ func abortingRouteOf(routes []plan.CallRoute, method, pattern string) intent.Pat
 }
 
 // matchPathPattern reports whether m matches all, some or none of the paths that a rule's pattern matches.
-func matchPathPattern(m v1.StringMatch, pattern string) truth {
+func matchPathPattern(m v1.StringMatch, pattern string) admit.Truth {
 	wildcard := strings.IndexAny(pattern, "*{")
 	if wildcard < 0 {
-		return truthOf(request{}.matchesString(m, pattern))
+		return admit.TruthOf(admit.MatchesString(m, pattern))
 	}
 
 	prefix := cmp.Or(pattern[:wildcard], "/")
 	switch {
 	case m.Regex == ".*", m.Regex == "/.*":
-		return always
+		return admit.Always
 	case m.Regex != "":
-		return maybe
+		return admit.Maybe
 	case m.Exact == "" && strings.HasPrefix(prefix, m.Prefix):
-		return always
+		return admit.Always
 	case strings.HasPrefix(m.Exact+m.Prefix, prefix): // one of them is ""
-		return maybe
+		return admit.Maybe
 	}
-	return never
+	return admit.Never
 }

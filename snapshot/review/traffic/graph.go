@@ -11,93 +11,77 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/review/internal/clusterclass"
+	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
-// callKey identifies a call.
-type callKey struct {
-	from, to string
-	identity string // of the callers, see [response.Call]
-	host     string
-	port     int
-	paths    string // the path prefix of a service that shares its host with other services
-}
-
-// callWays holds a call's ways: for each calling cluster, how the call is routed, secured and authorized.
-type callWays struct {
-	intent   intent.Path
-	unit     *intent.Object // in the graph's own State, even if intent has moved
-	division *division      // of the keys in ways
-	protocol v1.Protocol
-	caller   caller                  // if the key has an identity
-	ways     map[string]response.Way // keyed by the representative of the caller's cluster, or "" if the caller doesn't run on a cluster
-}
-
-// graph returns the collected calls that q selects.
-func (s *graphBuilder) graph(q *Query) *response.Traffic {
+// Graph returns the collected calls that q selects.
+func (s *Builder) Graph(q *Query) *response.Traffic {
 	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
-	groups := newClusterGroups(s.fleet, nil)
-	clustersOf := map[string]map[classRef]bool{} // the classes of each node's clusters, by node ID
-	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {
-		call := s.calls[key]
+	groups := clusterclass.NewNames(s.Fleet, nil)
+	clustersOf := map[string]map[clusterclass.Ref]bool{} // the classes of each node's clusters, by node ID
+	for _, key := range slices.SortedFunc(maps.Keys(s.Calls), CallKey.Compare) {
+		call := s.Calls[key]
 		callers := s.selectCallers(q, key)
 		if len(callers) == 0 {
 			continue
 		}
 		g.Calls = append(g.Calls, response.Call{
-			From: key.from, Identity: key.identity, To: key.to, Host: key.host, Port: key.port,
-			Protocol: call.protocol, Intent: call.intent, GlobalName: globalNameOf(call.unit), Ways: call.mergeWays(callers, groups),
+			From: key.From, Identity: key.Identity, To: key.To, Host: key.Host, Port: key.Port,
+			Protocol: call.protocol, Intent: call.Intent, GlobalName: globalNameOf(call.Unit), Ways: call.mergeWays(callers, groups),
 		})
 
-		for _, id := range []string{key.from, key.to} {
+		for _, id := range []string{key.From, key.To} {
 			if clustersOf[id] == nil {
-				clustersOf[id] = map[classRef]bool{}
+				clustersOf[id] = map[clusterclass.Ref]bool{}
 			}
 		}
 		for _, cluster := range callers {
 			if cluster != "" {
-				clustersOf[key.from][classRef{call.division, cluster}] = true
+				clustersOf[key.From][clusterclass.Ref{Division: call.Division, Representative: cluster}] = true
 			}
-			for _, server := range q.serversOf(new(call.ways[cluster])) {
-				clustersOf[key.to][classRef{call.division, cmp.Or(call.division.representative[server], server)}] = true
+			for _, server := range q.serversOf(new(call.Ways[cluster])) {
+				server = cmp.Or(call.Division.Representative[server], server)
+				clustersOf[key.To][clusterclass.Ref{Division: call.Division, Representative: server}] = true
 			}
 		}
 	}
 
-	for _, id := range sortedKeys(clustersOf) {
-		node := s.nodes[id]
+	for _, id := range sorted.Keys(clustersOf) {
+		node := s.Nodes[id]
 		if node.Kind == response.NodeApp && len(clustersOf[id]) > 0 {
-			node.Clusters = groups.ofClasses(slices.Collect(maps.Keys(clustersOf[id])))
+			node.Clusters = groups.OfClasses(slices.Collect(maps.Keys(clustersOf[id])))
 		}
 		g.Nodes = append(g.Nodes, node)
 	}
-	g.ClusterGroups = groups.usedIn(graphTexts(g))
+	g.ClusterGroups = groups.UsedIn(graphTexts(g))
 	return g
 }
 
 // selectCallers returns the sorted calling clusters whose ways belong in the graph.
-func (s *graphBuilder) selectCallers(q *Query, key callKey) []string {
-	call := s.calls[key]
-	from := s.nodes[key.from]
-	isWithinPath := call.intent.IsWithin(q.Path) || isNodeWithin(from, q.Path) || isNodeWithin(s.nodes[key.to], q.Path)
+func (s *Builder) selectCallers(q *Query, key CallKey) []string {
+	call := s.Calls[key]
+	from := s.Nodes[key.From]
+	isWithinPath := call.Intent.IsWithin(q.Path) || isNodeWithin(from, q.Path) || isNodeWithin(s.Nodes[key.To], q.Path)
 	if q.Path != "" && !isWithinPath {
 		return nil
 	}
-	return slices.DeleteFunc(sortedKeys(call.ways), func(cluster string) bool {
-		way := call.ways[cluster]
-		isRefusedAsExpected := isUndeclared(&from) && !mayBePossible(&way)
+	return slices.DeleteFunc(sorted.Keys(call.Ways), func(cluster string) bool {
+		way := call.Ways[cluster]
+		isRefusedAsExpected := IsUndeclared(&from) && !MayBePossible(&way)
 		return isRefusedAsExpected || !q.matchesCluster(cluster, &way)
 	})
 }
 
 // mergeWays returns the ways of the calling clusters as a response shows them. Clusters with equal ways share an entry.
-func (c *callWays) mergeWays(callers []string, groups *clusterGroups) (ways []response.Way) {
+func (c *CallWays) mergeWays(callers []string, groups *clusterclass.Names) (ways []response.Way) {
 	clusters := map[int][]string{}  // by index in ways
 	bySummary := map[string][]int{} // indexes in ways, so that a large fleet's ways aren't compared pair by pair
 	for _, cluster := range callers {
-		way := groups.seenFrom(c.division, cluster).show(c.ways[cluster])
+		way := wording.ViewpointOf(groups, c.Division, cluster).Show(c.Ways[cluster])
 		summary := strings.Join(way.Summary, "\n")
 
 		index := len(ways)
@@ -117,13 +101,13 @@ func (c *callWays) mergeWays(callers []string, groups *clusterGroups) (ways []re
 	}
 
 	for i := range ways {
-		ways[i].Clusters = groups.ofClasses(c.division.refs(clusters[i]))
+		ways[i].Clusters = groups.OfClasses(c.Division.Refs(clusters[i]))
 	}
 	return ways
 }
 
-// firstChoice returns the clusters that serve w's calls when no instance has failed.
-func firstChoice(w *response.Way) []string {
+// FirstChoice returns the clusters that serve w's calls when no instance has failed.
+func FirstChoice(w *response.Way) []string {
 	var out []string
 	for _, r := range w.Routes {
 		for _, s := range r.Shares {
@@ -167,59 +151,60 @@ func (q *Query) matchesCluster(caller string, way *response.Way) bool {
 		return true
 	}
 	name := q.Cluster.ClusterName()
-	return caller == name || slices.Contains(firstChoice(way), name)
+	return caller == name || slices.Contains(FirstChoice(way), name)
 }
 
 // serversOf returns the clusters that the graph shows for the called app. The graph of one cluster omits failover.
 func (q *Query) serversOf(way *response.Way) []string {
 	if q.Cluster != "" {
-		return firstChoice(way)
+		return FirstChoice(way)
 	}
 	return allChoices(way)
 }
 
 // NewGraph returns who may call whom.
 func NewGraph(ctx context.Context, st *state.State, q Query) (*response.Traffic, error) {
-	return newGraph(ctx, q.newFleet(st), q)
+	return GraphOfFleet(ctx, q.newFleet(st), q)
 }
 
 // newFleet returns a fleet whose States are st and its distinct alternatives.
-func (q *Query) newFleet(st *state.State) *fleet {
+func (q *Query) newFleet(st *state.State) *clusterclass.Fleet {
 	others := slices.DeleteFunc(slices.Compact(slices.Clone(q.Alternatives)), func(other *state.State) bool { return other == st })
-	return newFleet(q.CanSee, append([]*state.State{st}, others...)...)
+	return clusterclass.NewFleet(q.CanSee, append([]*state.State{st}, others...)...)
 }
 
-func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error) {
-	s, err := collectCalls(ctx, f, &q, (*serviceCalls).addClient)
+// GraphOfFleet is like [NewGraph] for the States of f.
+func GraphOfFleet(ctx context.Context, f *clusterclass.Fleet, q Query) (*response.Traffic, error) {
+	s, err := CollectCalls(ctx, f, &q, (*ServiceCalls).AddClient)
 	if err != nil {
 		return nil, err
 	}
-	return s.graph(&q), nil
+	return s.Graph(&q), nil
 }
 
-// collectCalls collects the calls that q may select, in all of f's States.
-func collectCalls(ctx context.Context, f *fleet, q *Query, collectClient clientCollector) (*graphBuilder, error) {
+// CollectCalls collects the calls that q may select, in all of f's States.
+func CollectCalls(ctx context.Context, f *clusterclass.Fleet, q *Query, collectClient clientCollector) (*Builder, error) {
 	var units []intent.Path
-	var clusters clusterLists
-	for _, st := range f.states {
+	var clusters clusterclass.Lists
+	for _, st := range f.States {
 		if q.Cluster != "" {
 			units = append(units, plan.ClusterUnits(st, q.Cluster)...)
-			f.apart[q.Cluster] = true
-			clusters.addCallers(st, servicesOf(st, units), q.Cluster)
+			f.Apart[q.Cluster] = true
+			clusters.AddCallers(st, clusterclass.ServicesOf(st, units), q.Cluster)
 		} else {
 			units = append(units, unitsWithin(st, q.Path)...)
-			clusters.addUnits(st, units)
+			clusters.AddUnits(st, units)
 		}
 	}
-	f.choose(units, clusters.Union())
+	f.Choose(units, clusters.Union())
 
-	s := newGraphBuilder(f.states[0], f)
-	for _, st := range f.states {
-		other := newGraphBuilder(st, f)
+	s := NewBuilder(f.States[0], f)
+	for _, st := range f.States {
+		other := NewBuilder(st, f)
 		other.collectClient = collectClient
-		other.nodes = s.nodes
-		other.calls = s.calls // a way that is already possible is kept
-		if err := other.addUnits(ctx, units); err != nil {
+		other.Nodes = s.Nodes
+		other.Calls = s.Calls // a way that is already possible is kept
+		if err := other.AddUnits(ctx, units); err != nil {
 			return nil, err
 		}
 	}
@@ -260,4 +245,17 @@ func globalNameOf(service *intent.Object) string {
 		return ""
 	}
 	return service.ServiceSpec().GlobalName
+}
+
+// graphTexts returns the cluster names and sentences in graph that may mention a group.
+func graphTexts(graph *response.Traffic) (texts []string) {
+	for _, node := range graph.Nodes {
+		texts = append(texts, node.Clusters...)
+	}
+	for _, call := range graph.Calls {
+		for i := range call.Ways {
+			texts = wording.AppendWayTexts(texts, &call.Ways[i])
+		}
+	}
+	return texts
 }

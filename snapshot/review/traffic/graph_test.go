@@ -11,8 +11,11 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/snapshot/resource"
+	"github.com/meshwright/meshwright/snapshot/review/internal/traffictest"
 )
 
 // TestCalls describes who may call whom in each fleet from package generate's tests, and compares the
@@ -29,7 +32,7 @@ func TestCalls(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, line := range sentences(g) {
+		for _, line := range traffictest.Sentences(g) {
 			fmt.Fprintf(&got, "  %s\n", line)
 		}
 	}
@@ -59,31 +62,44 @@ func TestAppClusters(t *testing.T) {
 	}
 }
 
-// sentences returns a description of each Way of each call in g.
-func sentences(g *response.Traffic) []string {
-	nodes := map[string]response.TrafficNode{}
-	for _, n := range g.Nodes {
-		nodes[n.ID] = n
-	}
-	var out []string
-	for _, c := range g.Calls {
-		from := nodes[c.From]
-		for _, w := range c.Ways {
-			text := callerTitle(&from, c.Identity, false)
-			if len(w.Clusters) > 0 {
-				text += " on " + listClusters(g.ClusterGroups, w.Clusters)
+// TestServiceInRootNamespace checks that the graph shows the undeclared callers of a service that receives no policies,
+// because its namespace is Istio's root namespace on one of its clusters.
+func TestServiceInRootNamespace(t *testing.T) {
+	m, group := fleettest.Clusters(t, 3), fleettest.GroupSpec("shop", 0, 2)
+	group.Placements[0].Clusters = fleettest.ClusterRefs(0, 1)
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
+	spec := fleettest.ClusterSpec(1)
+	spec.Istio = &v1.IstioInstall{RootNamespace: "shop"}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec))
+
+	for cluster, want := range map[intent.Path][]string{
+		"":                       {"edge/c1", "edge/c2"},
+		fleettest.ClusterPath(1): {"edge/c1", "edge/c2"},
+		fleettest.ClusterPath(2): {"edge/c2"},
+	} {
+		var got []string
+		for call, way := range traffictest.ExpandGraph(traffictest.Must(NewGraph(t.Context(), m.State(), Query{Cluster: cluster}))) {
+			if call.From == string(response.NodeAnyApp) && way.Possible {
+				got = append(got, call.Cluster)
 			}
-			if text += " can call "; !w.Possible {
-				text = strings.Replace(text, " can call ", " can't call ", 1)
-			}
-			text += fmt.Sprintf("%s:%d: ", c.Host, c.Port)
-			if !w.Possible {
-				text += strings.Join(slices.Concat(w.Problems, decisionWords(&w), unevaluatedWords(w.NotEvaluated)), "; ")
-			} else {
-				text += strings.Join(w.Summary, "; ")
-			}
-			out = append(out, text)
+		}
+		if diff := cmp.Diff(want, slices.Sorted(slices.Values(got))); diff != "" {
+			t.Errorf("the clusters with undeclared callers in the graph of %q (-want +got):\n%s", cluster, diff)
 		}
 	}
-	return out
+}
+
+// TestHiddenRawObjects checks that the graph does not name an object that the reader may not read.
+func TestHiddenRawObjects(t *testing.T) {
+	store := fleettest.Fleet(t, 2)
+	store.MustApply(t, traffictest.PutRaw(t, resource.EnvoyFilter, "istio-system/secret", "spec: {}"),
+		traffictest.PutRaw(t, resource.AuthorizationPolicy, "istio-system/secret-too", "spec: {action: DENY, rules: [{}]}"))
+	g, err := NewGraph(t.Context(), store.State(), Query{CanSee: func(_ intent.Path, intents ...intent.Path) bool { return intents[0].Kind() != intent.KindIstioResource }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := fmt.Sprint(g)
+	if strings.Contains(text, "secret") || !strings.Contains(text, "another tenant's EnvoyFilter") || !strings.Contains(text, "another tenant's AuthorizationPolicy") {
+		t.Errorf("the graph is %s", text)
+	}
 }

@@ -11,9 +11,11 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/review/admit"
 )
 
 // An arrow stands for all calls from one node to another.
@@ -22,20 +24,20 @@ type arrow struct{ from, to string }
 // MeasureGraph returns the size of the graph that [NewGraph] would return. It evaluates a call only if the result
 // determines whether the graph contains the call.
 func MeasureGraph(ctx context.Context, st *state.State, q Query) (*response.GraphSize, error) {
-	s, err := collectCalls(ctx, q.newFleet(st), &q, q.addClientArrow)
+	s, err := CollectCalls(ctx, q.newFleet(st), &q, q.addClientArrow)
 	if err != nil {
 		return nil, err
 	}
 
 	arrows := sets.New[arrow]()
-	for key := range s.calls {
+	for key := range s.Calls {
 		if len(s.selectCallers(&q, key)) > 0 {
-			arrows.Insert(arrow{key.from, key.to})
+			arrows.Insert(arrow{key.From, key.To})
 		}
 	}
 	byGroup := map[intent.Path][]arrow{}
 	for a := range arrows {
-		for _, group := range slices.Compact([]intent.Path{s.nodes[a.from].Group, s.nodes[a.to].Group}) {
+		for _, group := range slices.Compact([]intent.Path{s.Nodes[a.from].Group, s.Nodes[a.to].Group}) {
 			if group != "" && group != q.Path && group.IsWithin(q.Path) {
 				byGroup[group] = append(byGroup[group], a)
 			}
@@ -55,27 +57,27 @@ func MeasureGraph(ctx context.Context, st *state.State, q Query) (*response.Grap
 
 // addClientArrow is a [clientCollector]. A graph shows a declared client's calls whether or not they succeed, so it adds
 // them from one cluster, without details.
-func (q *Query) addClientArrow(c *serviceCalls, client *intent.Object, ports []v1.ServicePort) {
-	clusters := c.among(topology.ClientClusters(c.state, client))
+func (q *Query) addClientArrow(c *ServiceCalls, client *intent.Object, ports []v1.ServicePort) {
+	clusters := c.Among(topology.ClientClusters(c.State, client))
 	selected := slices.IndexFunc(clusters, func(cluster intent.Path) bool {
-		return (q.Cluster == "" || q.Cluster == cluster) && c.canSee(cluster, c.service.Path, client.Path)
+		return (q.Cluster == "" || q.Cluster == cluster) && c.CanSee(cluster, c.Service.Path, client.Path)
 	})
-	namespaces := c.state.ClientNamespaces(client)
+	namespaces := c.State.ClientNamespaces(client)
 
 	switch {
 	case selected >= 0 && len(namespaces) > 0:
-		node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
-		key := callKey{from: node, to: c.to, host: c.state.Host(c.service)}
-		account := plan.ClientAccount(c.state, client)
+		node := c.AppNode(intent.ClientGroup(client), client.ClientSpec().App)
+		key := CallKey{From: node, To: c.To, Host: c.State.Host(c.Service)}
+		account := plan.ClientAccount(c.State, client)
 		for _, namespace := range namespaces {
-			key.identity = identity{namespace: namespace, account: account}.String()
+			key.Identity = admit.Identity{Namespace: namespace, Account: account}.String()
 			for _, port := range ports {
-				key.port = port.Port
-				c.add(key, c.service.Path, "", clusters[selected], response.Way{})
+				key.Port = port.Port
+				c.add(key, c.Service.Path, "", clusters[selected], response.Way{})
 			}
 		}
-	case q.Cluster == "" || contains(c.servers, q.Cluster): // the routes determine whether the cluster serves the calls
-		c.addClient(client, ports)
+	case q.Cluster == "" || sorted.Contains(c.Servers, q.Cluster): // the routes determine whether the cluster serves the calls
+		c.AddClient(client, ports)
 	}
 }
 

@@ -16,11 +16,12 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
+	"github.com/meshwright/meshwright/snapshot/review/internal/traffictest"
 )
 
 // TestMeasureGraph compares the measured sizes with the sizes of the complete graphs.
 func TestMeasureGraph(t *testing.T) {
-	for _, in := range must(filepath.Glob("../../generate/testdata/*/in.yaml")) {
+	for _, in := range traffictest.Must(filepath.Glob("../../generate/testdata/*/in.yaml")) {
 		t.Run(filepath.Base(filepath.Dir(in)), func(t *testing.T) { checkSizes(t, fleettest.ReadFleet(t, in), Query{}) })
 	}
 	n := 20
@@ -30,7 +31,7 @@ func TestMeasureGraph(t *testing.T) {
 	for _, seed := range seeds.New(n) {
 		t.Run(fmt.Sprint("RAPID_SEED=", seed), func(t *testing.T) {
 			roll := fleettest.SeededDice(seed)
-			store, _ := randomFleetWithCopies(t, roll)
+			store, _ := traffictest.RandomFleetWithCopies(t, roll)
 			st := store.State()
 			checkSizes(t, st, Query{})
 
@@ -57,7 +58,7 @@ func checkSizes(t *testing.T, st *state.State, q Query) {
 	for _, q.Cluster = range []intent.Path{"", clusters[0], clusters[len(clusters)-1]} {
 		var groups []response.GroupGraphSize
 		for _, q.Path = range slices.Concat(pathsOf(intent.KindService), pathsOf(intent.KindGroup), []intent.Path{""}) {
-			g := must(NewGraph(t.Context(), st, q))
+			g := traffictest.Must(NewGraph(t.Context(), st, q))
 			arrows := sets.New[arrow]()
 			for _, call := range g.Calls {
 				arrows.Insert(arrow{call.From, call.To})
@@ -69,7 +70,7 @@ func checkSizes(t *testing.T, st *state.State, q Query) {
 			} else if q.Path.Kind() == intent.KindGroup && len(arrows) > 0 {
 				groups = append(groups, response.GroupGraphSize{Group: q.Path, Boxes: want.Boxes, Arrows: want.Arrows})
 			}
-			if diff := cmp.Diff(want, must(MeasureGraph(t.Context(), st, q))); diff != "" {
+			if diff := cmp.Diff(want, traffictest.Must(MeasureGraph(t.Context(), st, q))); diff != "" {
 				t.Errorf("the size for path %q and cluster %q (-complete +measured):\n%s", q.Path, q.Cluster, diff)
 			}
 		}
@@ -78,7 +79,7 @@ func checkSizes(t *testing.T, st *state.State, q Query) {
 
 // Two Services describe one Kubernetes Service, and admit the same app from different namespaces.
 func TestMeasureGraphOfSharedService(t *testing.T) {
-	m := storeWithAccounts(t)
+	m := traffictest.StoreWithAccounts(t)
 	spec := m.State().Get(fleettest.ServicePath(0, 0)).ServiceSpec()
 	for i, namespace := range []string{"shop", "batch"} {
 		client := fleettest.ClientSpec()
@@ -91,10 +92,10 @@ func TestMeasureGraphOfSharedService(t *testing.T) {
 
 func TestMeasuringPlansNoRoutes(t *testing.T) {
 	var q Query
-	collect := func(c *serviceCalls, client *intent.Object, ports []v1.ServicePort) {
+	collect := func(c *ServiceCalls, client *intent.Object, ports []v1.ServicePort) {
 		if q.addClientArrow(c, client, ports); len(c.routes) > 0 {
 			t.Errorf("routes were planned for %s", client.Path)
 		}
 	}
-	must(collectCalls(t.Context(), q.newFleet(fleettest.Fleet(t, 2).State()), &q, collect))
+	traffictest.Must(CollectCalls(t.Context(), q.newFleet(fleettest.Fleet(t, 2).State()), &q, collect))
 }

@@ -1,0 +1,137 @@
+package admit
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
+
+// A Request holds the known attributes of a call. An empty field is unknown.
+type Request struct {
+	Method, Path string
+	Query        string // known whenever path is known
+	ServerName   string // of the TLS connection
+}
+
+// NewRequest returns an HTTP request. target is a path, and may have a query.
+func NewRequest(method, target string) Request {
+	q := Request{Method: method}
+	q.Path, q.Query, _ = strings.Cut(encodeTarget(target), "?")
+	return q
+}
+
+// encodeTarget percent-encodes the bytes outside printable ASCII, as HTTP clients do. Proxies match the encoded form.
+func encodeTarget(target string) string {
+	var encoded strings.Builder
+	for _, c := range []byte(target) {
+		if c <= ' ' || c > '~' {
+			fmt.Fprintf(&encoded, "%%%02X", c)
+		} else {
+			encoded.WriteByte(c)
+		}
+	}
+	return encoded.String()
+}
+
+// String returns the request as the subject of a sentence.
+func (q Request) String() string {
+	if q.Path == "" {
+		return "the call"
+	}
+	return q.Method + " " + q.Path
+}
+
+var (
+	percentEscape   = regexp.MustCompile(`%[[:xdigit:]]{2}`)
+	unreservedText  = regexp.MustCompile(`^[\w.~-]$`)
+	EncodedSlash    = regexp.MustCompile(`(?i)%2f|%5c`)
+	repeatedSlashes = regexp.MustCompile(`//+`)
+)
+
+// Normalized returns q as proxies match and forward it under the given Istio path normalization.
+func (q Request) Normalized(normalization string) Request {
+	decodesSlashes := normalization == v1.DecodeAndMergeSlashes
+	if q.Path == "" || normalization == "NONE" {
+		return q
+	}
+
+	q.Path = percentEscape.ReplaceAllStringFunc(q.Path, func(escape string) string {
+		code, _ := strconv.ParseUint(escape[1:], 16, 8) // it has two hexadecimal digits
+		c := string(rune(code))
+		isSlash := c == "/" || c == `\`
+		if unreservedText.MatchString(c) || (decodesSlashes && isSlash) {
+			return c
+		}
+		return escape
+	})
+	q.Path = removeDotSegments(strings.ReplaceAll(q.Path, `\`, "/"))
+	if decodesSlashes || normalization == "MERGE_SLASHES" {
+		q.Path = repeatedSlashes.ReplaceAllString(q.Path, "/")
+	}
+	return q
+}
+
+// removeDotSegments follows RFC 3986. Unlike [path.Clean], it keeps empty segments.
+func removeDotSegments(p string) string {
+	var kept []string
+	for segment := range strings.SplitSeq(strings.TrimPrefix(p, "/"), "/") {
+		switch segment {
+		case ".":
+		case "..":
+			kept = kept[:max(0, len(kept)-1)]
+		default:
+			kept = append(kept, segment)
+		}
+	}
+	if _, last := path.Split(p); last == "." || last == ".." {
+		kept = append(kept, "")
+	}
+	return "/" + strings.Join(kept, "/")
+}
+
+// MatchPermission reports whether p matches q. If the result is maybe, cause explains why.
+func (q Request) MatchPermission(p *response.Permission) (result Truth, cause response.Cause) {
+	result = Always
+	add := func(t Truth, c response.Cause) {
+		result = min(result, t)
+		if t == Maybe && (cause == "" || c == response.CauseDependsOnRequest) {
+			cause = c
+		}
+	}
+	add(q.MatchMethod(p.Methods, nil))
+	add(MatchAttribute(q.Path, p.Paths, nil, matchesPath), response.CauseDependsOnRequest)
+	add(MatchAttribute("", p.Users, nil, MatchesPattern), response.CauseNeedsToken)
+	for _, c := range p.When {
+		switch {
+		case c.Key == "request.method", c.Key == "request.headers[:method]":
+			add(q.MatchMethod(c.Values, c.NotValues))
+		case c.Key == "request.path":
+			add(MatchAttribute(q.Path, c.Values, c.NotValues, matchesPath), response.CauseDependsOnRequest)
+		case c.Key == "connection.sni":
+			add(MatchAttribute(q.ServerName, c.Values, c.NotValues, MatchesPattern), response.CauseCondition)
+		case strings.HasPrefix(c.Key, "request.auth."):
+			add(Maybe, response.CauseNeedsToken)
+		default:
+			add(Maybe, response.CauseCondition)
+		}
+	}
+	return result, cause
+}
+
+// MatchMethod is like [MatchAttribute] for a policy's methods. Istio ignores their case from 1.31.2, 1.30.6 and 1.29.9, so a
+// method in lower case matches on only some releases.
+func (q Request) MatchMethod(patterns, notPatterns []string) (Truth, response.Cause) {
+	ignoreCase := func(pattern, method string) bool {
+		return MatchesPattern(strings.ToUpper(pattern), strings.ToUpper(method))
+	}
+	result := MatchAttribute(q.Method, patterns, notPatterns, MatchesPattern)
+	if result != MatchAttribute(q.Method, patterns, notPatterns, ignoreCase) {
+		return Maybe, response.CauseCondition
+	}
+	return result, response.CauseDependsOnRequest
+}

@@ -1,0 +1,69 @@
+package admit
+
+import (
+	"slices"
+
+	security "istio.io/api/security/v1beta1"
+
+	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
+)
+
+// partsOf returns the parts of a rule. A call matches the rule if it matches one of from, one of to, and all of when.
+func partsOf(rule *security.Rule) (from []*security.Rule_From, to []*security.Rule_To, when []v1.Condition) {
+	for _, c := range rule.GetWhen() {
+		when = append(when, v1.Condition{Key: c.GetKey(), Values: c.GetValues(), NotValues: c.GetNotValues()})
+	}
+	from, to = rule.GetFrom(), rule.GetTo()
+	if len(from) == 0 {
+		from = []*security.Rule_From{{}}
+	}
+	if len(to) == 0 {
+		to = []*security.Rule_To{{}}
+	}
+	return from, to, when
+}
+
+// sourcePermission returns the calls that a source matches.
+func sourcePermission(s *security.Source) (p response.Permission) {
+	p.Users = s.GetRequestPrincipals()
+	addCondition(&p, "source.principal", s.GetPrincipals(), s.GetNotPrincipals())
+	addCondition(&p, "source.namespace", s.GetNamespaces(), s.GetNotNamespaces())
+	addCondition(&p, "source.serviceAccount", s.GetServiceAccounts(), s.GetNotServiceAccounts())
+	addCondition(&p, "source.trustDomain", s.GetTrustDomains(), s.GetNotTrustDomains())
+	addCondition(&p, "request.auth.principal", nil, s.GetNotRequestPrincipals())
+	addCondition(&p, "source.ip", s.GetIpBlocks(), s.GetNotIpBlocks())
+	addCondition(&p, "remote.ip", s.GetRemoteIpBlocks(), s.GetNotRemoteIpBlocks())
+	return p
+}
+
+// operationPermission returns the requests that an operation matches at its ports.
+func operationPermission(o *security.Operation) (requests response.Permission) {
+	requests.Methods = o.GetMethods()
+	requests.Paths = o.GetPaths()
+	addCondition(&requests, "request.method", nil, o.GetNotMethods())
+	addCondition(&requests, "request.path", nil, o.GetNotPaths())
+	addCondition(&requests, "request.host", o.GetHosts(), o.GetNotHosts())
+	return requests
+}
+
+// NeedsHTTP reports whether rule uses any HTTP-only field.
+func NeedsHTTP(rule *security.Rule) bool {
+	return slices.ContainsFunc(rule.GetFrom(), func(from *security.Rule_From) bool {
+		return len(from.GetSource().GetRequestPrincipals())+len(from.GetSource().GetNotRequestPrincipals()) > 0
+	}) || slices.ContainsFunc(rule.GetTo(), func(to *security.Rule_To) bool {
+		o := to.GetOperation()
+		return len(o.GetMethods())+len(o.GetNotMethods())+len(o.GetPaths())+len(o.GetNotPaths())+len(o.GetHosts())+len(o.GetNotHosts()) > 0
+	}) || slices.ContainsFunc(rule.GetWhen(), func(c *security.Condition) bool { return (&v1.Condition{Key: c.GetKey()}).NeedsHTTP() })
+}
+
+// withoutHTTP returns p without its HTTP conditions, which is how Istio applies a DENY rule to a TCP port.
+func withoutHTTP(p *response.Permission) response.Permission {
+	return response.Permission{When: slices.DeleteFunc(slices.Clone(p.When), func(c v1.Condition) bool { return c.NeedsHTTP() })}
+}
+
+func addCondition(p *response.Permission, key string, values, notValues []string) {
+	if len(values)+len(notValues) > 0 {
+		p.When = append(p.When, v1.Condition{Key: key, Values: values, NotValues: notValues})
+	}
+}

@@ -1,0 +1,50 @@
+package clusterclass
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
+)
+
+// TestClusterKeyHasEveryField fails if the key lacks a field of the cluster record, so that one cluster's calls could be
+// reported for another. Add a new field to the key, or list it here if no verdict or route depends on it.
+func TestClusterKeyHasEveryField(t *testing.T) {
+	want := []string{
+		"spec.Network", "spec.IsTrustDomainAssumed",
+		"spec.Gateways.KeptPolicies.Name", "spec.Gateways.KeptPolicies.Namespace", "spec.Gateways.KeptPolicies.Action",
+		"spec.Gateways.KeptPolicies.Digest",
+		"spec.ConfigSourceHosts", "spec.DNS.Provider", "spec.DNS.Zone",
+		"spec.Retired", "spec.AllowUnauthenticated", "spec.Probes", "spec.ReportFailedCalls", "spec.FailedCallsAddress",
+	}
+	f := NewFleet(nil, fleettest.NewMemoryStore().State())
+	got := fleettest.IgnoredClusterFields(func(cluster *intent.Object) ClusterKey {
+		spec := *cluster.ClusterSpec()
+		spec.TrustDomain += ".example" // the class alone tells Istio's default from other trust domains
+		record := &intent.Object{Path: cluster.Path, Spec: &spec}
+		return f.ClusterKeyOf(record, f.Classes[0](record))
+	})
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the fields that the key ignores (-want +got):\n%s", diff)
+	}
+}
+
+// TestClusterKeyHasScopeLabels checks the one part of the key that is not in a cluster's spec.
+func TestClusterKeyHasScopeLabels(t *testing.T) {
+	st := fleettest.ReadFleet(t, "../../../generate/testdata/scope-label/in.yaml")
+	f := NewFleet(nil, st)
+	keyWith := func(label, value string) ClusterKey {
+		record := &intent.Object{Path: fleettest.ClusterPath(0), Spec: &v1.ClusterSpec{}}
+		record.Metadata.Labels = map[string]string{label: value}
+		return f.ClusterKeyOf(record, f.Classes[0](record))
+	}
+	if keyWith("mall", "east") == keyWith("mall", "west") {
+		t.Error("the key ignores a label that limits a service's scope")
+	}
+	if keyWith("owner", "ann") != keyWith("owner", "bob") {
+		t.Error("the key includes an unused label")
+	}
+}

@@ -1,0 +1,158 @@
+package why
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
+)
+
+// ListCallers reports who may call the service in q, from q.Cluster or, if that is empty, from any cluster. It
+// explains the calls of every declared client, and the calls of other apps unless the intents refuse them. Its
+// notes describe the callers that are not apps in the mesh. It returns the same errors as [Explain], and [traffic.ErrTooLarge].
+func ListCallers(ctx context.Context, sources QueryContext, q Question) (*response.Callers, error) {
+	in := newCallQuery(sources)
+	in.isList = true
+	service, err := in.findService(&q)
+	if err != nil {
+		return nil, err
+	}
+	if service.service == nil {
+		return nil, intent.Errorf(intent.NotFound, "no service has the host %s", q.Host)
+	}
+	in.callee = service.service
+	ports := []int{service.port.Port}
+	if !service.isExternal() {
+		for _, port := range intent.MergeServiceSpecs(topology.IntentsOfService(service.known, service.service)).AllPorts() {
+			if q.Port == 0 && !slices.Contains(ports, port.Port) {
+				ports = append(ports, port.Port)
+			}
+		}
+	}
+	servers := in.servingClusters(service)
+	states := in.acknowledgedStates(servers)
+	out := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}
+	if !service.isExternal() {
+		out.Notes = in.describeOutsiders(service, states)
+	}
+	traces := 0
+	candidates := in.findCandidates(service, states, servers)
+	for _, c := range candidates {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		if q.Cluster != "" {
+			c.clusters = state.CommonClusters(c.clusters, []intent.Path{q.Cluster})
+		}
+		classes, rest := in.divideCallers(service.servicePath(), c.clusters, states)
+		traces += len(classes) * len(ports)
+		if traces > maxCallerTraces {
+			return nil, traffic.ErrTooLarge
+		}
+		limit := max(len(classes), minTracesPerWay, maxCallerTraces/(len(candidates)*len(ports)))
+		classes, tooMany := keepLargest(in.divideByFacts(classes), limit)
+		rest = append(rest, tooMany...)
+		for _, q.Port = range ports {
+			s, err := in.findService(&q)
+			if err != nil {
+				return nil, err
+			}
+			in.addCallerRows(out, s, &c, classes, rest)
+		}
+	}
+	return out, nil
+}
+
+// A candidate is an app that may be able to call a service.
+type candidate struct {
+	app        workload
+	clusters   []intent.Path
+	isDeclared bool
+}
+
+// findCandidates returns the apps that any of states declares as callers of the service, and the other apps in
+// the callers' namespaces and the service's namespace. The last candidate stands for an arbitrary app on the
+// service's clusters.
+func (in *callQuery) findCandidates(s *subject, states []*state.State, servers []intent.Path) (out []candidate) {
+	found := map[workload]*candidate{}
+	add := func(st *state.State, w workload, isDeclared bool) {
+		if found[w] == nil {
+			found[w] = &candidate{app: w}
+		}
+		c := found[w]
+		c.clusters = state.UniteClusters(c.clusters, s.clustersOf(st, &w))
+		c.isDeclared = c.isDeclared || isDeclared
+	}
+	namespaces := []string{s.known.Namespace(s.service.Path)}
+	for _, st := range states {
+		if spec, isExternal := s.service.Spec.(*v1.ExternalServiceSpec); isExternal {
+			add(st, workload{group: s.service.Path.Group(), name: spec.App}, true)
+		} else if service := s.serviceIn(st); service != nil {
+			for _, client := range traffic.ClientsOfService(st, service) {
+				add(st, workloadOf(client), true)
+				namespaces = append(namespaces, st.ClientNamespaces(client)...)
+			}
+		}
+	}
+	for _, namespace := range sorted.Unique(namespaces) {
+		for group := range topology.GroupsWithNamespace(s.known, namespace) {
+			for _, p := range group.GroupSpec().Placements {
+				if in.canRead(group.Path) {
+					add(s.known, workload{group: group.Path, name: p.App}, false)
+				}
+			}
+		}
+	}
+	for _, c := range found {
+		c.clusters = slices.DeleteFunc(slices.Clone(c.clusters), func(cluster intent.Path) bool { return in.latest.Get(cluster) == nil })
+		out = append(out, *c)
+	}
+	slices.SortFunc(out, func(a, b candidate) int {
+		return cmp.Or(cmp.Compare(a.app.group, b.app.group), cmp.Compare(a.app.name, b.app.name),
+			cmp.Compare(strconv.FormatBool(a.app.isGateway), strconv.FormatBool(b.app.isGateway)))
+	})
+	return append(out, candidate{clusters: servers})
+}
+
+// addCallerRows adds a row for each distinct outcome of c's calls. rest lists the clusters that are not
+// evaluated.
+func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *candidate, classes [][]intent.Path, rest []intent.Path) {
+	var rows callerRows
+	for _, class := range classes {
+		s := *service
+		s.app = c.app
+		s.cluster = class[0]
+		in.describeApp(&s)
+		e, intended := in.explain(&s)
+
+		isRefused := intended.result.Verdict == response.VerdictRefused && isRefusedOrPending(e)
+		if isRefused && !c.isDeclared { // an app that is refused only because of a fault may call again soon
+			isRefused = intended.withoutFacts().result.Verdict == response.VerdictRefused
+		}
+		if c.isDeclared || !isRefused {
+			rows.add(keyOfRow(e), class)
+		}
+	}
+	rows.add(rowKey{actual: tooManyClusters}, rest)
+	out.Callers = append(out.Callers, rows.list(service.known, &out.ClusterGroups, c.app.fullName(), service.port.Port)...)
+}
+
+// isRefusedOrPending reports whether each destination of a call refuses it, or has never acknowledged a configuration.
+func isRefusedOrPending(e *response.Explanation) bool {
+	stops := func(o response.Outcome) bool {
+		return o.Verdict == response.VerdictRefused || o.Cause == response.CauseNotAcknowledged
+	}
+	mayPass := func(d response.Destination) bool {
+		return !slices.ContainsFunc(d.Hops, func(h response.Hop) bool { return stops(h.Outcome) })
+	}
+	hasAllDestinations := len(e.Destinations) > 0 && e.Omitted == 0
+	return stops(e.Outcome) || (hasAllDestinations && !slices.ContainsFunc(e.Destinations, mayPass))
+}

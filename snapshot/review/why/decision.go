@@ -1,0 +1,285 @@
+package why
+
+import (
+	"slices"
+
+	security "istio.io/api/security/v1beta1"
+	networkingv1 "k8s.io/api/networking/v1"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+	"github.com/meshwright/meshwright/snapshot/review/admit"
+	"github.com/meshwright/meshwright/snapshot/review/internal/applied"
+)
+
+// enterPods returns the hops at the pods of the service: TLS, and the policies.
+func (t *trace) enterPods(
+	d *departure,
+	server intent.Path,
+	tlsMode v1.TLSMode,
+	id admit.Identity,
+	requests []admit.Request,
+) []response.Hop {
+	s := t.graphBuilderOn(server)
+	a := arrival{trace: t, server: s, service: t.serviceIn(s.State)}
+	spec := t.service.ServiceSpec()
+	if a.service == nil {
+		labels := plan.Labels(t.known.PodLabels(t.service))
+		a.pods = applied.Pods{Cluster: server, Namespace: t.known.Namespace(t.service.Path), Labels: labels}
+	} else {
+		record := s.State.Get(server)
+		callerPlane := topology.DataPlane(s.State, t.app.group, t.app.name, record)
+		spec = a.service.ServiceSpec()
+		isGateway := t.app.isGateway || intent.SelectsGateway(t.app.appLabel)
+		a.pods = s.PodsCalledBy((callerPlane.HasZtunnel() || isGateway) && tlsMode == v1.TLSIstioMutual, a.service, server)
+		mayBeAmbient := topology.DataPlane(s.State, a.service.Path.Group(), spec.App, record).HasZtunnel()
+		hasWaypoint := a.pods.IsTarget && !a.pods.BypassesWaypoint
+		isFromSidecar := callerPlane.HasSidecars() && !t.app.isGateway
+		if hasWaypoint && mayBeAmbient && isFromSidecar {
+			t.addNote("Sidecars bypass the waypoint, so ambient pods refuse a sidecar's call if any rule needs to inspect the request.")
+		}
+		a.client = t.app.clientIn(s.State, a.service)
+		if a.client != nil && id.Account == "" { // the service account may be specified only by a revoked client
+			id.Account = plan.NewClient(s.State, a.client).ServiceAccount
+		}
+	}
+
+	port, _ := portOf(spec, t.port.Port)
+	if !spec.HasSidecar() {
+		o := unlessUnevaluated(a.passNetworkPolicy(), a.unevaluatedNetworkPolicies())
+		return []response.Hop{
+			t.newHop(response.HopTLS, server, passes("the service has no proxy, so the call doesn't use mutual TLS")),
+			t.newHop(response.HopPolicy, server, o),
+		}
+	}
+
+	a.eval = &admit.Evaluation{
+		ID:      id.Over(tlsMode),
+		Cluster: s.State.Get(server).ClusterSpec(),
+		Port:    port.PodPort(),
+		IsHTTP:  port.Protocol.IsHTTP(),
+	}
+	if t.isAtZtunnel {
+		a.pods.BypassesWaypoint = true
+		a.eval.IsHTTP = false
+	}
+	for _, o := range s.PoliciesFor(a.pods, a.eval.ID) {
+		o.IsHidden = o.IsHidden || (!o.IsRaw() && !t.CanSee(server, o.Origins...))
+		if o.Doubt == "" {
+			a.policies = append(a.policies, o)
+		} else {
+			a.doubtful = append(a.doubtful, o)
+		}
+	}
+
+	foreign, areKnown := t.foreignPolicies(server)
+	a.policies = append(a.policies, foreign...)
+
+	extensions := s.UnevaluatedAtProxy(a.pods, true)
+	connection := a.acceptConnection(d, tlsMode)
+	if connection.Verdict == response.VerdictRefused {
+		return []response.Hop{t.newHop(response.HopTLS, server, unlessUnevaluated(connection, extensions))}
+	}
+
+	var results []response.Hop
+	for _, q := range requests {
+		o := a.authorize(q)
+		if !areKnown {
+			o = a.doubtKeptPolicies(o)
+		}
+		if o.Verdict != response.VerdictRefused { // a NetworkPolicy can only refuse
+			o = unlessUnevaluated(o, a.unevaluatedNetworkPolicies())
+		}
+		results = append(results, t.newHop(response.HopPolicy, server, unlessUnevaluated(o, extensions)))
+	}
+	return []response.Hop{t.newHop(response.HopTLS, server, connection), combine(results)}
+}
+
+// isMutualTLSOptional reports whether the caller's proxy decides for each endpoint whether to use mutual TLS. ztunnel
+// always does, because it ignores DestinationRules.
+func (a *arrival) isMutualTLSOptional(d *departure) bool {
+	if a.pods.Cluster != a.cluster {
+		return false
+	}
+	st := a.server.State
+	usesAutoMTLS := d.table == nil || d.table.UsesAutoMTLS()
+	return usesAutoMTLS || topology.DataPlane(st, a.app.group, a.app.name, st.Get(a.cluster)).HasZtunnel()
+}
+
+// acceptConnection compares the TLS mode of the client's proxy with that of the pods.
+func (a *arrival) acceptConnection(d *departure, clientMode v1.TLSMode) response.Outcome {
+	service := a.trace.service.Path
+	isMutual := clientMode == v1.TLSIstioMutual
+	root := a.eval.Cluster.RootNamespace()
+	st := a.server.State
+	sendsTLSToHTTPPort := clientMode == v1.TLSSimple && a.eval.IsHTTP
+	if sendsTLSToHTTPPort && a.service != nil && plan.ServedPlane(st, a.service, st.Get(a.pods.Cluster)).HasSidecars() {
+		return refused(response.CauseTLSMode, service, a.editFix("Change tlsMode", service),
+			"the service's sidecar doesn't pass TLS through to the app on an HTTP port")
+	}
+
+	certain := slices.Clip(admit.OfType(a.policies, resource.PeerAuthentication))
+	mode, decider := admit.TLSModeAt(certain, root, a.eval.Port)
+	isAccepted := admit.AcceptsConnection(mode, isMutual)
+	demand := "requires mutual TLS"
+	if isMutual {
+		demand = "refuses mutual TLS"
+	}
+
+	var o response.Outcome
+	switch {
+	case isAccepted && isMutual && a.isMutualTLSOptional(d):
+		o = passes("mutual TLS, as %s, but plain text to any endpoint that is not in the mesh", a.eval.ID.Describe())
+	case isAccepted && isMutual:
+		o = passes("mutual TLS, as %s", a.eval.ID.Describe())
+	case isAccepted:
+		o = passes("no mutual TLS, so the call has no identity")
+	case d.hiddenBy != "":
+		o = refused(response.CauseSidecarScope, d.hiddenBy, a.editFix("Add the app to the service's clients", service),
+			"the service requires mutual TLS, but with sidecarScope only proxies in its clients' namespaces use mutual TLS")
+	case decider.IsRaw():
+		o = refused(response.CauseRawPolicy, decider.Unit, a.editFix("Change the policy's mode", decider.Unit), "%s %s",
+			decider.Title(), demand)
+	default:
+		o = refused(response.CauseTLSMode, service, a.editFix("Change tlsMode", service), "the service %s", demand)
+	}
+
+	for _, other := range admit.OfType(a.doubtful, resource.PeerAuthentication) {
+		if mode, _ := admit.TLSModeAt(append(certain, other), root, a.eval.Port); admit.AcceptsConnection(mode, isMutual) != isAccepted {
+			return unlessUnevaluated(o, []response.Unevaluated{other.Unevaluated(other.Doubt)})
+		}
+	}
+	return o
+}
+
+// authorize returns the outcome of the policies for a request.
+func (a *arrival) authorize(q admit.Request) response.Outcome {
+	normalization := a.eval.Cluster.PathNormalization()
+	if a.eval.IsHTTP && slices.ContainsFunc(a.policies, func(o admit.Object) bool { return generate.FiltersPaths(o.Config, a.eval.Port) }) {
+		if admit.EncodedSlash.MatchString(q.Path) {
+			return refused(response.CauseDenied, a.trace.service.Path, "Move the value to the query string.",
+				"the port has path-based rules, so it refuses encoded slashes with status 400")
+		}
+		normalization = "MERGE_SLASHES"
+	}
+	q = q.Normalized(normalization)
+
+	d := a.eval.DecideRequest(a.policies, q, a.client)
+	o := a.withEnd(a.explainDecision(&d, q))
+	for _, other := range admit.OfType(slices.Concat(a.policies, a.doubtful), resource.AuthorizationPolicy) {
+		mayMatch := func(p response.Permission) bool {
+			result, _ := q.MatchPermission(&p)
+			return result != admit.Never
+		}
+		switch {
+		case admit.ActionOf(other) == security.AuthorizationPolicy_CUSTOM: // it can only refuse
+			if d.Verdict != response.VerdictRefused && slices.ContainsFunc(a.eval.Matches(other), mayMatch) {
+				return unlessUnevaluated(o, []response.Unevaluated{other.Unevaluated("leaves the decision to an external authorizer")})
+			}
+		case other.Doubt != "" && a.eval.DecideRequest(append(slices.Clip(a.policies), other), q, a.client).Verdict != d.Verdict:
+			return unlessUnevaluated(o, []response.Unevaluated{other.Unevaluated(other.Doubt)})
+		}
+	}
+
+	if a.eval.ID.Namespace != "" && a.eval.ID.Account == "" { // pods that specify no service account run as "default"
+		e := *a.eval
+		e.ID.Account = "default"
+		if d.Verdict != response.VerdictUnknown && e.DecideRequest(a.policies, q, a.client).Verdict != d.Verdict {
+			return unknown(response.CauseCondition, a.app.group, a.editFix("Set apps."+a.app.name+".serviceAccount", a.app.group),
+				"the service account of %s is not specified, and the default service account has different permissions than other accounts",
+				&a.app)
+		}
+		if o.Cause == response.CauseNotAClient {
+			a.addNote("The service account of %s is not specified. If the app runs with a client's service account, it has that client's permissions.",
+				&a.app)
+		}
+	}
+
+	isAllowedRequest := o.Verdict == response.VerdictAllowed && a.eval.IsHTTP
+	if isAllowedRequest && len(admit.OfType(a.policies, resource.RequestAuthentication)) > 0 {
+		a.addNote("The call needs no token, but the service refuses an invalid one.")
+	}
+	return o
+}
+
+// passNetworkPolicy returns the outcome at pods without a proxy, which only a NetworkPolicy protects.
+func (a *arrival) passNetworkPolicy() response.Outcome {
+	st := a.server.State
+	from := a.cluster
+	if a.service == nil || st.Get(from) == nil {
+		return allowed(response.CauseOpen, "", "no policy restricts who may call the pods")
+	}
+	r := a.callsOf(a.server, a.service).From(from)
+	by := a.service.Path
+	isOpenTo := func(client intent.Path) bool {
+		return slices.ContainsFunc(r.NetworkPorts(client), func(p v1.ServicePort) bool { return p.Port == a.port.Port })
+	}
+	// If the client has no labels, the app's labels come from other intents, which may describe other pods.
+	unlessLabelsAreInferred := func(o response.Outcome) response.Outcome {
+		if a.client == nil || a.app.isGateway || st.PodLabels(a.client) != "" {
+			return o
+		}
+		fix := a.editFix("Set apps."+a.app.name+".labels", a.app.group)
+		return unknown(response.CauseCondition, a.client.Path, fix,
+			"the NetworkPolicy admits pods with %s, but the pod labels of %s are unknown",
+			a.app.appLabel, a.name(a.client.Path))
+	}
+	switch {
+	case isOpenTo(""):
+		return allowed(response.CauseOpen, by, "%s does not restrict these callers", a.name(by))
+	case a.client != nil && isOpenTo(a.client.Path):
+		return allowed(response.CauseClient, a.client.Path, "the NetworkPolicy admits %s", a.name(a.client.Path))
+	case r.IsNetworkPeer(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()}):
+		return unlessLabelsAreInferred(a.explainPeer(by))
+	}
+	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
+	var clients []*intent.Object
+	for _, service := range topology.IntentsOfService(st, a.service) {
+		if _, hasPort := portOf(service.ServiceSpec(), a.port.Port); hasPort {
+			clients = slices.AppendSeq(clients, st.List(intent.KindClient, service.Path))
+		}
+	}
+	for _, client := range clients {
+		switch spec := client.ClientSpec(); {
+		case !isOpenTo(client.Path):
+		case slices.Contains(selecting, client.Path) && a.app.isAppOf(client): // the app has several clients
+			return unlessLabelsAreInferred(allowed(response.CauseClient, client.Path, "the NetworkPolicy admits %s", a.name(client.Path)))
+		case slices.Contains(selecting, client.Path):
+			return unlessLabelsAreInferred(allowed(response.CauseSharedIdentity, client.Path,
+				"the NetworkPolicy admits %s, and %s has the same pod labels", a.name(client.Path), &a.app))
+		case len(spec.CIDRs) > 0:
+			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits the addresses of %s", a.name(client.Path))
+		case a.app.isAppOf(client) && slices.Contains(st.ClientNamespaces(client), a.app.namespace):
+			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits only the pods of %s with %s",
+				&a.app, st.PodLabels(client))
+		}
+	}
+	a.addNote("Only a NetworkPolicy refuses the call, and some network plugins don't enforce NetworkPolicies.")
+	if a.client == nil {
+		return a.explainUndeclared(st, a.service)
+	}
+	if from != a.pods.Cluster && len(a.client.ClientSpec().CIDRs) == 0 {
+		return refused(response.CauseIdentity, a.client.Path, a.editFix("Add cidrs to the client", a.client.Path),
+			"the NetworkPolicy can recognize callers from other clusters only by IP address")
+	}
+	if st.PodLabels(a.client) == "" && !a.app.isGateway {
+		return refused(response.CauseNotAClient, a.client.Path, a.editFix("Set apps."+a.app.name+".labels", a.app.group),
+			"the NetworkPolicy does not admit %s, whose pod labels are unknown",
+			a.name(a.client.Path))
+	}
+	return refused(response.CauseNoMatchingRule, a.client.Path,
+		a.editFix("Change the client's allow or deny list", a.client.Path), "the NetworkPolicy does not admit %s to this port",
+		a.name(a.client.Path))
+}
+
+// unevaluatedNetworkPolicies returns the raw NetworkPolicies that may apply to either end of the call.
+func (a *arrival) unevaluatedNetworkPolicies() []response.Unevaluated {
+	from := applied.Pods{Cluster: a.cluster, Namespace: a.app.namespace, Labels: a.app.labels()}
+	return append(a.server.UnevaluatedNetworkPolicies(a.pods, networkingv1.PolicyTypeIngress),
+		a.graphBuilderOn(from.Cluster).UnevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress)...)
+}
