@@ -29,10 +29,10 @@ func (e *Evaluation) Evaluate(policies []Object) response.Access {
 	for _, o := range policies {
 		switch ActionOf(o) {
 		case security.AuthorizationPolicy_ALLOW:
-			out.Allow = append(out.Allow, e.Matches(o)...)
+			out.Allow = append(out.Allow, e.matches(o)...)
 			isRestricted = true
 		case security.AuthorizationPolicy_DENY:
-			out.Deny = append(out.Deny, e.Matches(o)...)
+			out.Deny = append(out.Deny, e.matches(o)...)
 		}
 	}
 	if !isRestricted {
@@ -42,11 +42,11 @@ func (e *Evaluation) Evaluate(policies []Object) response.Access {
 	return out
 }
 
-// Matches returns the caller's calls that an AuthorizationPolicy matches.
-func (e *Evaluation) Matches(o Object) (out []response.Permission) {
+// matches returns the caller's calls that an AuthorizationPolicy matches.
+func (e *Evaluation) matches(o Object) (out []response.Permission) {
 	policy := o.Spec.(*security.AuthorizationPolicy)
 	for _, rule := range policy.GetRules() {
-		if !e.IsHTTP && policy.GetAction() == security.AuthorizationPolicy_ALLOW && NeedsHTTP(rule) {
+		if !e.IsHTTP && policy.GetAction() == security.AuthorizationPolicy_ALLOW && needsHTTP(rule) {
 			continue // Istio drops the whole rule
 		}
 		for _, p := range e.rule(o, rule) {
@@ -69,7 +69,7 @@ func (e *Evaluation) rule(o Object, rule *security.Rule) (out []response.Permiss
 			continue
 		}
 		for _, t := range to {
-			if p, isMatch := e.Operation(t.GetOperation()); isMatch {
+			if p, isMatch := e.operation(t.GetOperation()); isMatch {
 				p.Users = source.Users
 				p.When = slices.Concat(p.When, open)
 				out = append(out, p)
@@ -79,8 +79,8 @@ func (e *Evaluation) rule(o Object, rule *security.Rule) (out []response.Permiss
 	return out
 }
 
-// Operation returns the requests to the port that an operation matches.
-func (e *Evaluation) Operation(o *security.Operation) (requests response.Permission, isMatch bool) {
+// operation returns the requests to the port that an operation matches.
+func (e *Evaluation) operation(o *security.Operation) (requests response.Permission, isMatch bool) {
 	port := strconv.Itoa(e.Port)
 	isIncluded := len(o.GetPorts()) == 0 || slices.Contains(o.GetPorts(), port)
 	if !isIncluded || slices.Contains(o.GetNotPorts(), port) {

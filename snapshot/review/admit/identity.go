@@ -56,3 +56,6 @@ func ResolveAlias(principal, trustDomain string) string {
 	}
 	return principal
 }
+
+// DefaultAccount is the service account of the pods that specify none.
+const DefaultAccount = "default"

@@ -18,7 +18,7 @@ import (
 type Object struct {
 	*resource.Config
 	Unit      intent.Path // the Istio resource or generator result of a raw object; "" for a generated one
-	IsForeign bool        // a cluster has reported it, and unit is the service to which it applies
+	IsForeign bool        // a cluster has reported it, and Unit is the service to which it applies
 	IsHidden  bool        // the user may not see its name
 	Doubt     string      // why it may not apply to the pods in question; "" if it does
 }
@@ -28,8 +28,22 @@ func OfType(objects []Object, id resource.TypeID) []Object {
 	return slices.DeleteFunc(slices.Clone(objects), func(o Object) bool { return o.Type.ID != id })
 }
 
-// EnforceDryRuns returns the dry-run AuthorizationPolicies in policies, with the dry-run annotation removed.
-func EnforceDryRuns(policies []Object) (enforced []Object) {
+// splitByDoubt returns the objects of one type that are certain to apply, and those that may apply.
+func splitByDoubt(objects []Object, id resource.TypeID) (certain, doubtful []Object) {
+	for _, o := range objects {
+		switch {
+		case o.Type.ID != id:
+		case o.Doubt == "":
+			certain = append(certain, o)
+		default:
+			doubtful = append(doubtful, o)
+		}
+	}
+	return certain, doubtful
+}
+
+// enforceDryRuns returns the dry-run AuthorizationPolicies in policies, with the dry-run annotation removed.
+func enforceDryRuns(policies []Object) (enforced []Object) {
 	for _, o := range policies {
 		if IsDryRun(o) {
 			config := *o.Config

@@ -49,9 +49,15 @@ func (q Request) String() string {
 var (
 	percentEscape   = regexp.MustCompile(`%[[:xdigit:]]{2}`)
 	unreservedText  = regexp.MustCompile(`^[\w.~-]$`)
-	EncodedSlash    = regexp.MustCompile(`(?i)%2f|%5c`)
+	encodedSlash    = regexp.MustCompile(`(?i)%2f|%5c`)
 	repeatedSlashes = regexp.MustCompile(`//+`)
 )
+
+// HasEncodedSlash reports whether the path has an encoded slash or backslash, which the generated path filter refuses.
+func (q Request) HasEncodedSlash() bool { return encodedSlash.MatchString(q.Path) }
+
+// FilterNormalization is the path normalization at the ports that have the generated path filter.
+const FilterNormalization = "MERGE_SLASHES"
 
 // Normalized returns q as proxies match and forward it under the given Istio path normalization.
 func (q Request) Normalized(normalization string) Request {

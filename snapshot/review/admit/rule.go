@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // partsOf returns the parts of a rule. A call matches the rule if it matches one of from, one of to, and all of when.
@@ -47,8 +48,8 @@ func operationPermission(o *security.Operation) (requests response.Permission) {
 	return requests
 }
 
-// NeedsHTTP reports whether rule uses any HTTP-only field.
-func NeedsHTTP(rule *security.Rule) bool {
+// needsHTTP reports whether rule uses any HTTP-only field.
+func needsHTTP(rule *security.Rule) bool {
 	return slices.ContainsFunc(rule.GetFrom(), func(from *security.Rule_From) bool {
 		return len(from.GetSource().GetRequestPrincipals())+len(from.GetSource().GetNotRequestPrincipals()) > 0
 	}) || slices.ContainsFunc(rule.GetTo(), func(to *security.Rule_To) bool {
@@ -66,4 +67,19 @@ func addCondition(p *response.Permission, key string, values, notValues []string
 	if len(values)+len(notValues) > 0 {
 		p.When = append(p.When, v1.Condition{Key: key, Values: values, NotValues: notValues})
 	}
+}
+
+// InspectsRequests reports whether an AuthorizationPolicy has a rule for a port of the pods that needs HTTP.
+func InspectsRequests(c *resource.Config, port int) bool {
+	e := Evaluation{Port: port}
+	coversPort := func(to *security.Rule_To) bool {
+		_, isMatch := e.operation(to.GetOperation())
+		return isMatch
+	}
+	for _, rule := range c.Spec.(*security.AuthorizationPolicy).GetRules() {
+		if _, to, _ := partsOf(rule); needsHTTP(rule) && slices.ContainsFunc(to, coversPort) {
+			return true
+		}
+	}
+	return false
 }

@@ -26,8 +26,8 @@ func (e *Evaluation) Decide(policies []Object) Verdict {
 		policy, _ := o.Spec.(*security.AuthorizationPolicy)
 		switch {
 		case policy.GetAction() == security.AuthorizationPolicy_CUSTOM: // it can only refuse
-			if AllowsAny(&v.Access) && len(e.Matches(o)) > 0 {
-				v.NotEvaluated = append(v.NotEvaluated, o.Unevaluated("leaves the decision to an external authorizer"))
+			if AllowsAny(&v.Access) && len(e.matches(o)) > 0 {
+				v.NotEvaluated = append(v.NotEvaluated, o.Unevaluated(externalAuthorizer))
 			}
 		case o.Doubt != "" && !IsSameAccess(e.verdictOf(append(certain, o)).Access, v.Access):
 			v.NotEvaluated = append(v.NotEvaluated, o.Unevaluated(o.Doubt))
@@ -39,20 +39,16 @@ func (e *Evaluation) Decide(policies []Object) Verdict {
 	return v
 }
 
-// verdictOf returns the verdict of policies. If raw policies change the result, it lists them in decidedBy.
+// verdictOf returns the verdict of policies. If raw policies change the result, it lists them in DecidedBy.
 func (e *Evaluation) verdictOf(policies []Object) (v Verdict) {
 	generated := slices.DeleteFunc(slices.Clone(policies), Object.IsRaw)
-	root := e.Cluster.RootNamespace()
-	isMutual := e.ID != Identity{}
-	mode, authentication := TLSModeAt(OfType(policies, resource.PeerAuthentication), root, e.Port)
-	intended, _ := TLSModeAt(OfType(generated, resource.PeerAuthentication), root, e.Port)
-	isAccepted := AcceptsConnection(mode, isMutual)
-	if isAccepted != AcceptsConnection(intended, isMutual) {
-		v.DecidedBy = []string{authentication.Title()}
+	connection := e.connect(policies)
+	if connection.IsAccepted != e.connect(generated).IsAccepted {
+		v.DecidedBy = []string{connection.DecidedBy.Title()}
 	}
-	if !isAccepted {
+	if !connection.IsAccepted {
 		v.Problem = "the service requires mutual TLS"
-		if isMutual {
+		if e.ID != (Identity{}) {
 			v.Problem = "the service refuses mutual TLS"
 		}
 		return v
@@ -73,7 +69,7 @@ func (e *Evaluation) verdictOf(policies []Object) (v Verdict) {
 		allowsOrDenies := action == security.AuthorizationPolicy_ALLOW || action == security.AuthorizationPolicy_DENY
 		switch {
 		case !o.IsRaw() || !allowsOrDenies:
-		case len(e.Matches(o)) > 0:
+		case len(e.matches(o)) > 0:
 			matching = append(matching, o.Title())
 		case action == security.AuthorizationPolicy_ALLOW:
 			restricting = append(restricting, o.Title())
@@ -89,7 +85,7 @@ func (e *Evaluation) verdictOf(policies []Object) (v Verdict) {
 // audit returns the verdict of the dry-run AuthorizationPolicies in policies, or nil if they refuse no call.
 // Envoy evaluates dry-run policies separately from enforced policies.
 func (e *Evaluation) audit(policies []Object) *response.Audit {
-	enforced := EnforceDryRuns(policies)
+	enforced := enforceDryRuns(policies)
 	if len(enforced) == 0 {
 		return nil
 	}

@@ -265,12 +265,11 @@ func listenerConfig(s *traffic.Builder, p applied.Pods) (out []string) {
 	}
 
 	root := s.State.Get(p.Cluster).ClusterSpec().RootNamespace()
-	authentications := admit.OfType(policies, resource.PeerAuthentication)
-	general, _ := admit.TLSModeAt(authentications, root, 0)
-	for _, port := range admit.PortsWithOwnMode(authentications) {
-		if mode, _ := admit.TLSModeAt(authentications, root, port); mode != general {
+	general, _ := admit.TLSModeAt(policies, root, 0)
+	for _, port := range admit.PortsWithOwnMode(policies) {
+		if mode, _ := admit.TLSModeAt(policies, root, port); mode != general {
 			out = append(out, fmt.Sprint(port, mode))
 		}
 	}
-	return sorted.Unique(append(out, general.String()))
+	return sorted.Unique(append(out, fmt.Sprint(general)))
 }

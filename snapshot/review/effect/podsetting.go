@@ -9,7 +9,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
@@ -38,9 +38,7 @@ func podSettingsOf(s *traffic.Builder, service *intent.Object, port int, cluster
 	}
 
 	pods := s.PodsOf(service, cluster)
-	for _, o := range s.PoliciesOf(pods) {
-		settings.filtersPaths = settings.filtersPaths || generate.FiltersPaths(o.Config, ports[i].PodPort())
-	}
+	settings.filtersPaths = admit.FiltersPaths(s.PoliciesOf(pods), ports[i].PodPort())
 	for other := range topology.ServicesSelecting(s.State, pods.Namespace, s.State.PodLabels(service)) {
 		spec := other.ServiceSpec()
 		if other.Path != service.Path && topology.IsAppOnCluster(s.State, other.Path.Group(), spec.App, s.State.Get(cluster)) {

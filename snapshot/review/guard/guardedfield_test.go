@@ -184,8 +184,8 @@ func (v clusterView) selecting(pods *target) clusterView {
 // access returns what the view's policies let a caller do at a pod port.
 func (v clusterView) access(id admit.Identity, port int) response.Access {
 	spec := v.record.ClusterSpec()
-	mode, _ := admit.TLSModeAt(admit.OfType(v.objects, resource.PeerAuthentication), spec.RootNamespace(), port)
-	if !admit.AcceptsConnection(mode, id != admit.Identity{}) {
+	mode, _ := admit.TLSModeAt(v.objects, spec.RootNamespace(), port)
+	if !mode.Accepts(id != admit.Identity{}) {
 		return response.Access{}
 	}
 	e := admit.Evaluation{ID: id, Cluster: spec, Port: port, IsHTTP: true}

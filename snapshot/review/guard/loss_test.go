@@ -495,7 +495,7 @@ func defensesOfPods(objects []admit.Object, root, namespace, app string) (out []
 	if isClosed && !isOpened {
 		out = append(out, "closure")
 	}
-	if mode, _ := admit.TLSModeAt(authentications, root, 8080); mode == admit.ModeStrict {
+	if mode, _ := admit.TLSModeAt(authentications, root, 8080); !mode.Accepts(false) {
 		out = append(out, "mutual TLS")
 	}
 	return out

@@ -61,7 +61,7 @@ const otherPort = 0
 // ports returns the sorted ports that the pods are known to serve, plus otherPort. It excludes ports that the
 // change adds to a service or to its openPorts, because nobody has relied on their protection.
 func (p *protection) ports() []int {
-	ports := append(admit.PortsWithOwnMode(admit.OfType(p.policies, resource.PeerAuthentication)), otherPort)
+	ports := append(admit.PortsWithOwnMode(p.policies), otherPort)
 	for _, service := range p.services {
 		for _, port := range service.ServiceSpec().AllPorts() {
 			ports = append(ports, port.PodPort())
@@ -103,9 +103,9 @@ func (p *protection) stateAt(port int) portState {
 			return admit.IsEverything(&allowed)
 		})
 	}
-	mode, _ := admit.TLSModeAt(admit.OfType(p.policies, resource.PeerAuthentication), p.cluster.RootNamespace(), port)
+	mode, _ := admit.TLSModeAt(p.policies, p.cluster.RootNamespace(), port)
 	s := portState{
-		requiresMutualTLS: mode == admit.ModeStrict,
+		requiresMutualTLS: !mode.Accepts(false),
 		refusesMesh:       refuses(admit.Identity{TrustDomain: "stranger.invalid"}),
 		refusesPlaintext:  refuses(admit.Identity{}),
 	}

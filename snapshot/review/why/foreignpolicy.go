@@ -1,10 +1,6 @@
 package why
 
 import (
-	"slices"
-
-	security "istio.io/api/security/v1beta1"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -23,7 +19,7 @@ func (t *trace) foreignPolicies(server intent.Path) (policies []admit.Object, is
 	found := t.Policies(t.service, server)[0]
 	for i := range found.Configs {
 		c := &found.Configs[i]
-		if !t.port.Protocol.IsHTTP() && hasHTTPRule(c, t.port.PodPort()) { // Istio may detect HTTP, and apply the rule after all
+		if !t.port.Protocol.IsHTTP() && admit.InspectsRequests(c, t.port.PodPort()) { // Istio may detect HTTP, and apply the rule after all
 			return nil, false
 		}
 		owner := t.service.Path
@@ -33,17 +29,6 @@ func (t *trace) foreignPolicies(server intent.Path) (policies []admit.Object, is
 		policies = append(policies, admit.Object{Config: c, Unit: t.service.Path, IsForeign: true, IsHidden: !t.CanSee(server, owner)})
 	}
 	return policies, found.IsKnown
-}
-
-// hasHTTPRule reports whether a rule of an AuthorizationPolicy inspects the requests to a pod port.
-func hasHTTPRule(c *resource.Config, port int) bool {
-	coversPort := func(to *security.Rule_To) bool {
-		_, isMatch := (&admit.Evaluation{Port: port}).Operation(to.GetOperation())
-		return isMatch
-	}
-	return slices.ContainsFunc(c.Spec.(*security.AuthorizationPolicy).GetRules(), func(r *security.Rule) bool {
-		return admit.NeedsHTTP(r) && (len(r.GetTo()) == 0 || slices.ContainsFunc(r.GetTo(), coversPort))
-	})
 }
 
 // doubtKeptPolicies makes o unknown if a policy that the service keeps, and whose rules are not known, could reverse it.

@@ -13,7 +13,6 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/internal/applied"
 	"github.com/meshwright/meshwright/snapshot/review/internal/clusterclass"
@@ -149,10 +148,10 @@ func (o *outsiders) addKeptAllow(services []*intent.Object) {
 		}
 		c := b.NewServiceCalls(service)
 		for _, cluster := range c.Among(c.Servers) {
-			policies := admit.OfType(b.PoliciesOf(b.PodsOf(service, cluster)), resource.PeerAuthentication)
+			policies := b.PoliciesOf(b.PodsOf(service, cluster))
 			for _, port := range service.ServiceSpec().AllPorts() {
 				mode, _ := admit.TLSModeAt(policies, b.State.Get(cluster).ClusterSpec().RootNamespace(), port.PodPort())
-				if admit.AcceptsConnection(mode, false) && b.CanSee(cluster, service.Path) {
+				if mode.Accepts(false) && b.CanSee(cluster, service.Path) {
 					callers := fmt.Sprintf("callers without a sidecar at %s:%d", c.From(cluster).OwnHost, port.Port)
 					o.add(outsideAccess{callers, wording.KeptAllowCaveat}, c.Division, cluster.ClusterName())
 				}

@@ -24,7 +24,7 @@ import (
 // explainDecision names the cause of a decision, and the intent behind it.
 func (a *arrival) explainDecision(d *admit.Decision, q admit.Request) response.Outcome {
 	switch {
-	case d.Verdict == response.VerdictRefused && a.wouldWaypointAllow(q):
+	case d.Known == response.VerdictRefused && a.wouldWaypointAllow(q):
 		fix := "Move the caller to ambient mode, or keep the service on sidecars."
 		return refused(response.CauseBypassesWaypoint, a.service.Path, fix,
 			"only the waypoint can check requests from %s, but calls from a sidecar or from outside the mesh bypass the waypoint",
@@ -39,7 +39,7 @@ func (a *arrival) explainDecision(d *admit.Decision, q admit.Request) response.O
 			a.sharingClause(by))
 	case d.Allow.Truth == admit.Never:
 		return a.explainNoAllow(d, q)
-	case d.Verdict == response.VerdictUnknown:
+	case d.Known == response.VerdictUnknown:
 		return a.explainDoubt(d, q)
 	}
 	by, name := a.ownerOf(&d.Allow, q)
@@ -57,7 +57,7 @@ func (a *arrival) explainDecision(d *admit.Decision, q admit.Request) response.O
 	case !a.service.ServiceSpec().IsAudited():
 		return allowed(response.CauseOpen, a.service.Path, "%s does not restrict these callers", a.name(a.service.Path))
 	}
-	audit := a.eval.DecideRequest(admit.EnforceDryRuns(admit.OfType(a.policies, resource.AuthorizationPolicy)), q, a.client).Verdict
+	audit := a.eval.Audit(a.policies, q)
 	effect := map[response.Verdict]string{
 		response.VerdictAllowed: "would allow",
 		response.VerdictRefused: "would refuse",
@@ -72,8 +72,11 @@ func (a *arrival) wouldWaypointAllow(q admit.Request) bool {
 	if !a.pods.BypassesWaypoint {
 		return false
 	}
-	atWaypoint := a.server.PoliciesOf(a.server.PodsOf(a.service, a.pods.Cluster))
-	return a.eval.DecideRequest(atWaypoint, q, a.client).Verdict != response.VerdictRefused
+	atWaypoint := slices.Clone(a.server.PoliciesOf(a.server.PodsOf(a.service, a.pods.Cluster)))
+	for i := range atWaypoint {
+		atWaypoint[i].Doubt = "" // every raw policy of such pods is doubtful, but its author wants it to apply
+	}
+	return a.eval.Authorize(atWaypoint, q, "").Known != response.VerdictRefused
 }
 
 // explainPeer explains a call that a service allows because it seems to come from one of its own pods.
@@ -100,7 +103,7 @@ func (a *arrival) explainDoubt(d *admit.Decision, q admit.Request) response.Outc
 		return unknown(m.Cause, "", "", "%s has conditions that the call may meet", name)
 	case m.Cause == response.CauseDependsOnRequest:
 		access := a.eval.Evaluate(slices.DeleteFunc(admit.OfType(a.policies, resource.AuthorizationPolicy), func(o admit.Object) bool {
-			return o.IsHidden
+			return o.IsHidden || o.Doubt != ""
 		}))
 		words := wording.AccessWords(&response.Way{Access: []response.Access{access}}, wording.Viewpoint{})
 		return unknown(m.Cause, cmp.Or(clientAbove(by), by), "Specify a method and a path.", "%s", strings.Join(words, "; "))

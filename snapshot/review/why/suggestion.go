@@ -164,7 +164,7 @@ func (t *trace) missingObjects() []*intent.Object {
 	if t.unlisted != nil {
 		q = *t.unlisted
 	}
-	q = q.Normalized("MERGE_SLASHES") // as the service's generated EnvoyFilter does
+	q = q.Normalized(admit.FilterNormalization) // the new rule adds the filter
 
 	rule := &v1.ClientRuleSpec{Action: v1.Allow, Methods: []string{"*"}, Paths: []string{"*"}}
 	if q.Path != "" && spec.HasSidecar() {
@@ -186,7 +186,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		return nil
 	case client != nil && st.IsInherited(client.Path): // a client that the service inherits from its group can't have its own client rules
 		return nil
-	case admit.EncodedSlash.MatchString(q.Path): // adding the client rule would make the service refuse the path
+	case q.HasEncodedSlash(): // adding the client rule would make the service refuse the path
 		return nil
 	case client != nil && cause == response.CauseNoMatchingRule && topology.RestrictsClient(st, client):
 		return []*intent.Object{newObject(st, client.Path, intent.KindClientRule, pointName, rule)}

@@ -11,7 +11,6 @@ import (
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
-	"github.com/meshwright/meshwright/snapshot/review/internal/applied"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
@@ -177,18 +176,6 @@ func combine(all []response.Hop) response.Hop {
 		return all[max(doubt, slices.IndexFunc(all, func(h response.Hop) bool { return !h.IsPassable() }))]
 	}
 	return all[0]
-}
-
-// An arrival is a call that has reached the service's pods on one cluster.
-type arrival struct {
-	*trace
-	eval     *admit.Evaluation
-	server   *traffic.Builder
-	pods     applied.Pods
-	service  *intent.Object // nil if the cluster's configuration doesn't contain the service
-	client   *intent.Object // the client that declares the app in that configuration, or nil
-	policies []admit.Object // the policies that are certain to apply
-	doubtful []admit.Object
 }
 
 // A departure is a call as the client's cluster sees it.

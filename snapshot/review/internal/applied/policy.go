@@ -113,11 +113,11 @@ func (s *Finder) ClientTLSMode(
 	}
 
 	root := s.State.Get(to).ClusterSpec().RootNamespace()
-	policies := admit.OfType(s.PoliciesOf(s.PodsOf(service, to)), resource.PeerAuthentication)
+	policies := s.PoliciesOf(s.PodsOf(service, to))
 	ofPods, _ := admit.TLSModeAt(policies, root, port.PodPort())
 	withoutSelector := slices.DeleteFunc(slices.Clone(policies), func(o admit.Object) bool { return len(admit.SelectorOf(o)) > 0 })
 	ofNamespace, _ := admit.TLSModeAt(withoutSelector, root, port.PodPort())
-	if !admit.AcceptsConnection(ofPods, true) || !admit.AcceptsConnection(ofNamespace, true) {
+	if !ofPods.Accepts(true) || !ofNamespace.Accepts(true) {
 		return v1.TLSDisable
 	}
 	return planned

@@ -76,7 +76,7 @@ func (s *Finder) PoliciesFor(p Pods, id admit.Identity) []admit.Object {
 	}
 
 	prefix := id.TrustDomain + "/ns/" + id.Namespace + "/sa/"
-	account := cmp.Or(id.Account, "default") // see [why.arrival.authorize]
+	account := cmp.Or(id.Account, admit.DefaultAccount) // see [admit.Decision.DependsOnAccount]
 	positions := slices.Concat(index.general, index.byPrincipal[prefix+account], index.byPrincipal[prefix+plan.AnyAccount])
 	slices.Sort(positions)
 

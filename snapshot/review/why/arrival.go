@@ -3,19 +3,29 @@ package why
 import (
 	"slices"
 
-	security "istio.io/api/security/v1beta1"
 	networkingv1 "k8s.io/api/networking/v1"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/internal/applied"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
+
+// An arrival is a call that has reached the service's pods on one cluster.
+type arrival struct {
+	*trace
+	eval     *admit.Evaluation
+	server   *traffic.Builder
+	pods     applied.Pods
+	service  *intent.Object // nil if the cluster's configuration doesn't contain the service
+	client   *intent.Object // the client that declares the app in that configuration, or nil
+	policies []admit.Object
+}
 
 // enterPods returns the hops at the pods of the service: TLS, and the policies.
 func (t *trace) enterPods(
@@ -70,11 +80,7 @@ func (t *trace) enterPods(
 	}
 	for _, o := range s.PoliciesFor(a.pods, a.eval.ID) {
 		o.IsHidden = o.IsHidden || (!o.IsRaw() && !t.CanSee(server, o.Origins...))
-		if o.Doubt == "" {
-			a.policies = append(a.policies, o)
-		} else {
-			a.doubtful = append(a.doubtful, o)
-		}
+		a.policies = append(a.policies, o)
 	}
 
 	foreign, areKnown := t.foreignPolicies(server)
@@ -115,7 +121,6 @@ func (a *arrival) isMutualTLSOptional(d *departure) bool {
 func (a *arrival) acceptConnection(d *departure, clientMode v1.TLSMode) response.Outcome {
 	service := a.trace.service.Path
 	isMutual := clientMode == v1.TLSIstioMutual
-	root := a.eval.Cluster.RootNamespace()
 	st := a.server.State
 	sendsTLSToHTTPPort := clientMode == v1.TLSSimple && a.eval.IsHTTP
 	if sendsTLSToHTTPPort && a.service != nil && plan.ServedPlane(st, a.service, st.Get(a.pods.Cluster)).HasSidecars() {
@@ -123,9 +128,9 @@ func (a *arrival) acceptConnection(d *departure, clientMode v1.TLSMode) response
 			"the service's sidecar doesn't pass TLS through to the app on an HTTP port")
 	}
 
-	certain := slices.Clip(admit.OfType(a.policies, resource.PeerAuthentication))
-	mode, decider := admit.TLSModeAt(certain, root, a.eval.Port)
-	isAccepted := admit.AcceptsConnection(mode, isMutual)
+	connection := a.eval.Connect(a.policies)
+	isAccepted := connection.IsAccepted
+	decider := connection.DecidedBy
 	demand := "requires mutual TLS"
 	if isMutual {
 		demand = "refuses mutual TLS"
@@ -148,60 +153,36 @@ func (a *arrival) acceptConnection(d *departure, clientMode v1.TLSMode) response
 	default:
 		o = refused(response.CauseTLSMode, service, a.editFix("Change tlsMode", service), "the service %s", demand)
 	}
-
-	for _, other := range admit.OfType(a.doubtful, resource.PeerAuthentication) {
-		if mode, _ := admit.TLSModeAt(append(certain, other), root, a.eval.Port); admit.AcceptsConnection(mode, isMutual) != isAccepted {
-			return unlessUnevaluated(o, []response.Unevaluated{other.Unevaluated(other.Doubt)})
-		}
-	}
-	return o
+	return unlessUnevaluated(o, connection.Unevaluated)
 }
 
 // authorize returns the outcome of the policies for a request.
 func (a *arrival) authorize(q admit.Request) response.Outcome {
-	normalization := a.eval.Cluster.PathNormalization()
-	if a.eval.IsHTTP && slices.ContainsFunc(a.policies, func(o admit.Object) bool { return generate.FiltersPaths(o.Config, a.eval.Port) }) {
-		if admit.EncodedSlash.MatchString(q.Path) {
-			return refused(response.CauseDenied, a.trace.service.Path, "Move the value to the query string.",
-				"the port has path-based rules, so it refuses encoded slashes with status 400")
-		}
-		normalization = "MERGE_SLASHES"
+	var ownClient intent.Path
+	if a.client != nil {
+		ownClient = a.client.Path
 	}
-	q = q.Normalized(normalization)
-
-	d := a.eval.DecideRequest(a.policies, q, a.client)
-	o := a.withEnd(a.explainDecision(&d, q))
-	for _, other := range admit.OfType(slices.Concat(a.policies, a.doubtful), resource.AuthorizationPolicy) {
-		mayMatch := func(p response.Permission) bool {
-			result, _ := q.MatchPermission(&p)
-			return result != admit.Never
-		}
-		switch {
-		case admit.ActionOf(other) == security.AuthorizationPolicy_CUSTOM: // it can only refuse
-			if d.Verdict != response.VerdictRefused && slices.ContainsFunc(a.eval.Matches(other), mayMatch) {
-				return unlessUnevaluated(o, []response.Unevaluated{other.Unevaluated("leaves the decision to an external authorizer")})
-			}
-		case other.Doubt != "" && a.eval.DecideRequest(append(slices.Clip(a.policies), other), q, a.client).Verdict != d.Verdict:
-			return unlessUnevaluated(o, []response.Unevaluated{other.Unevaluated(other.Doubt)})
-		}
+	d := a.eval.Authorize(a.policies, q, ownClient)
+	if d.HasEncodedSlash {
+		return refused(response.CauseDenied, a.trace.service.Path, "Move the value to the query string.",
+			"the port has path-based rules, so it refuses encoded slashes with status 400")
 	}
 
-	if a.eval.ID.Namespace != "" && a.eval.ID.Account == "" { // pods that specify no service account run as "default"
-		e := *a.eval
-		e.ID.Account = "default"
-		if d.Verdict != response.VerdictUnknown && e.DecideRequest(a.policies, q, a.client).Verdict != d.Verdict {
-			return unknown(response.CauseCondition, a.app.group, a.editFix("Set apps."+a.app.name+".serviceAccount", a.app.group),
-				"the service account of %s is not specified, and the default service account has different permissions than other accounts",
-				&a.app)
-		}
-		if o.Cause == response.CauseNotAClient {
-			a.addNote("The service account of %s is not specified. If the app runs with a client's service account, it has that client's permissions.",
-				&a.app)
-		}
+	o := a.withEnd(a.explainDecision(&d, d.Request))
+	switch {
+	case len(d.Unevaluated) > 0:
+		return unlessUnevaluated(o, d.Unevaluated)
+	case d.DependsOnAccount:
+		return unknown(response.CauseCondition, a.app.group, a.editFix("Set apps."+a.app.name+".serviceAccount", a.app.group),
+			"the service account of %s is not specified, and the default service account has different permissions than other accounts",
+			&a.app)
+	case o.Cause == response.CauseNotAClient && a.eval.ID.Namespace != "" && a.eval.ID.Account == "":
+		a.addNote("The service account of %s is not specified. If the app runs with a client's service account, it has that client's permissions.",
+			&a.app)
 	}
 
-	isAllowedRequest := o.Verdict == response.VerdictAllowed && a.eval.IsHTTP
-	if isAllowedRequest && len(admit.OfType(a.policies, resource.RequestAuthentication)) > 0 {
+	checksTokens := func(o admit.Object) bool { return o.Type.ID == resource.RequestAuthentication && o.Doubt == "" }
+	if o.Verdict == response.VerdictAllowed && a.eval.IsHTTP && slices.ContainsFunc(a.policies, checksTokens) {
 		a.addNote("The call needs no token, but the service refuses an invalid one.")
 	}
 	return o
