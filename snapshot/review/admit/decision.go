@@ -108,9 +108,8 @@ func (e *Evaluation) decideRequest(policies []Object, q Request, ownClient inten
 	if d.Deny.Truth == Maybe && d.Allow.Truth != Never && !AllowsAny(new(e.Evaluate(policies))) {
 		d.Deny.Truth = Always
 	}
-	verdicts := []response.Verdict{Never: response.VerdictRefused, Maybe: response.VerdictUnknown, Always: response.VerdictAllowed}
 	notDenied := Always - d.Deny.Truth
-	d.Known = verdicts[min(d.Allow.Truth, notDenied)]
+	d.Known = min(d.Allow.Truth, notDenied).verdict()
 	d.Verdict = d.Known
 	return d
 }

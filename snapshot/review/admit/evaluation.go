@@ -3,7 +3,6 @@ package admit
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	security "istio.io/api/security/v1beta1"
 
@@ -112,34 +111,29 @@ func (e *Evaluation) conditions(o Object, all []v1.Condition) (open []v1.Conditi
 // The identities in generated policies belong to clients, which have their own calls in the graph. They
 // therefore never match a caller whose identity is only partly known.
 func (e *Evaluation) matchValues(o Object, key string, values []string) (isMatch bool, open []string) {
+	var principal []string
+	if attributeOf(key) == principalKey && len(values) > 0 {
+		principal = e.ID.principal()
+	}
 	for _, value := range values {
 		var canMatch bool
-		switch key {
-		case "destination.port":
+		switch attributeOf(key) {
+		case portKey:
 			isMatch = value == strconv.Itoa(e.Port)
-		case "connection.sni":
+		case ServerNameKey:
 			// A quarantine policy matches only callers of other clusters, which all come through the gateway.
 			isForGateway := slices.ContainsFunc(o.Origins, func(p intent.Path) bool {
 				return o.Name == naming.Object(p, naming.Quarantine)
 			})
 			isMatch = isForGateway && e.ID.TrustDomain != ""
 			canMatch = !isForGateway
-		case "source.trustDomain":
-			isMatch = MatchesPattern(value, e.ID.TrustDomain)
-		case "source.namespace":
-			isMatch = e.ID != Identity{} && (value == "*" || MatchesPattern(value, e.ID.Namespace))
-			canMatch = e.ID != Identity{} && e.ID.Namespace == "" && o.IsRaw()
-		case "source.serviceAccount":
-			if !strings.Contains(value, "/") {
-				value = o.Namespace + "/" + value
+		case principalKey:
+			pattern := qualify(key, value, o.Namespace, e.Cluster.TrustDomain)
+			isMatch = has(key, pattern).holds(principal)
+			canMatch = o.IsRaw() && e.ID.mayMatch(key, pattern)
+			if key == serviceAccountKey {
+				value = pattern // the reader of an answer doesn't know the policy's namespace
 			}
-			isMatch = value == e.ID.Namespace+"/"+e.ID.Account
-			isAccountUnknown := e.ID != Identity{} && e.ID.Account == ""
-			mayBeInNamespace := e.ID.Namespace == "" || strings.HasPrefix(value, e.ID.Namespace+"/")
-			canMatch = isAccountUnknown && mayBeInNamespace && o.IsRaw()
-		case "source.principal":
-			isMatch, canMatch = e.ID.matchPrincipal(ResolveAlias(value, e.Cluster.TrustDomain))
-			canMatch = canMatch && o.IsRaw()
 		default:
 			canMatch = true
 		}

@@ -37,16 +37,44 @@ func (id Identity) Describe() string {
 		plan.AnyAccount)}.String()
 }
 
-// matchPrincipal matches pattern against id's principal. isMatch reports whether it matches for all values of
-// the principal's unknown parts, and canMatch whether it may match for some values.
-func (id Identity) matchPrincipal(pattern string) (isMatch, canMatch bool) {
+// unknownName stands for a namespace or an account that is not known. No pattern names it.
+const unknownName = "\x00"
+
+// principal returns the value of source.principal, or nothing if the caller has no identity.
+func (id Identity) principal() []string {
 	if id.TrustDomain == "" {
-		return false, false
+		return nil
 	}
-	const unknown = "\x00" // matches no name
-	principal := id.TrustDomain + "/ns/" + cmp.Or(id.Namespace, unknown) + "/sa/" + cmp.Or(id.Account, unknown)
-	known, _, isPartial := strings.Cut(principal, unknown)
-	return MatchesPattern(pattern, principal), isPartial && (strings.HasPrefix(pattern, "*") || strings.HasPrefix(pattern, known))
+	return []string{id.TrustDomain + "/ns/" + cmp.Or(id.Namespace, unknownName) + "/sa/" + cmp.Or(id.Account, unknownName)}
+}
+
+// identityOf is the inverse of [Identity.principal].
+func identityOf(principal string) Identity {
+	parts := strings.Split(principal, "/")
+	if len(parts) != principalParts {
+		return Identity{}
+	}
+	return Identity{TrustDomain: parts[0], Namespace: parts[2], Account: parts[4]}
+}
+
+// principalParts is the number of segments in TRUST-DOMAIN/ns/NAMESPACE/sa/ACCOUNT.
+const principalParts = 5
+
+// mayMatch reports whether a qualified pattern for callers may match id for some values of its unknown parts.
+func (id Identity) mayMatch(key, pattern string) bool {
+	if id.TrustDomain == "" {
+		return false
+	}
+	switch key {
+	case namespaceKey:
+		return id.Namespace == ""
+	case serviceAccountKey:
+		return id.Account == "" && (id.Namespace == "" || strings.HasPrefix(pattern, id.Namespace+"/"))
+	case principalKey:
+		known, _, isPartial := strings.Cut(id.principal()[0], unknownName)
+		return isPartial && (strings.HasPrefix(pattern, "*") || strings.HasPrefix(pattern, known))
+	}
+	return false
 }
 
 // ResolveAlias replaces cluster.local in a principal, which Istio treats as an alias for the service's trust domain.

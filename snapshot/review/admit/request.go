@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,8 +15,8 @@ import (
 // A Request holds the known attributes of a call. An empty field is unknown.
 type Request struct {
 	Method, Path string
-	Query        string // known whenever path is known
-	ServerName   string // of the TLS connection
+	Query        string     // known whenever Path is known
+	Attributes   Attributes // the others, apart from the caller and the port; an attribute that has no entry is unknown
 }
 
 // NewRequest returns an HTTP request. target is a path, and may have a query.
@@ -110,34 +111,61 @@ func (q Request) MatchPermission(p *response.Permission) (result Truth, cause re
 		}
 	}
 	add(q.MatchMethod(p.Methods, nil))
-	add(MatchAttribute(q.Path, p.Paths, nil, matchesPath), response.CauseDependsOnRequest)
-	add(MatchAttribute("", p.Users, nil, MatchesPattern), response.CauseNeedsToken)
+	add(q.match(pathKey, p.Paths, nil), response.CauseDependsOnRequest)
+	add(q.match(userKey, p.Users, nil), response.CauseNeedsToken)
 	for _, c := range p.When {
 		switch {
-		case c.Key == "request.method", c.Key == "request.headers[:method]":
+		case attributeOf(c.Key) == methodKey:
 			add(q.MatchMethod(c.Values, c.NotValues))
-		case c.Key == "request.path":
-			add(MatchAttribute(q.Path, c.Values, c.NotValues, matchesPath), response.CauseDependsOnRequest)
-		case c.Key == "connection.sni":
-			add(MatchAttribute(q.ServerName, c.Values, c.NotValues, MatchesPattern), response.CauseCondition)
-		case strings.HasPrefix(c.Key, "request.auth."):
-			add(Maybe, response.CauseNeedsToken)
+		case c.Key == pathKey:
+			add(q.match(c.Key, c.Values, c.NotValues), response.CauseDependsOnRequest)
+		case strings.HasPrefix(c.Key, tokenPrefix):
+			add(q.match(c.Key, c.Values, c.NotValues), response.CauseNeedsToken)
 		default:
-			add(Maybe, response.CauseCondition)
+			add(q.match(c.Key, c.Values, c.NotValues), response.CauseCondition)
 		}
 	}
 	return result, cause
 }
 
-// MatchMethod is like [MatchAttribute] for a policy's methods. Istio ignores their case from 1.31.2, 1.30.6 and 1.29.9, so a
-// method in lower case matches on only some releases.
-func (q Request) MatchMethod(patterns, notPatterns []string) (Truth, response.Cause) {
-	ignoreCase := func(pattern, method string) bool {
-		return MatchesPattern(strings.ToUpper(pattern), strings.ToUpper(method))
+// match reports whether the attribute that key tests matches one of patterns, if there are any, and none of notPatterns.
+func (q Request) match(key string, patterns, notPatterns []string) Truth {
+	if len(patterns)+len(notPatterns) == 0 {
+		return Always
 	}
-	result := MatchAttribute(q.Method, patterns, notPatterns, MatchesPattern)
-	if result != MatchAttribute(q.Method, patterns, notPatterns, ignoreCase) {
+	values, isKnown := q.Attributes[attributeOf(key)]
+	switch key {
+	case methodKey:
+		values, isKnown = []string{q.Method}, q.Method != ""
+	case pathKey:
+		values, isKnown = []string{q.Path}, q.Path != ""
+	}
+	if !isKnown {
+		return Maybe
+	}
+	isIncluded := len(patterns) == 0 || has(key, patterns...).holds(values)
+	return TruthOf(isIncluded && !has(key, notPatterns...).holds(values))
+}
+
+// MatchMethod reports whether the method matches one of a policy's patterns, if there are any, and none of notPatterns. Istio
+// ignores their case from 1.31.2, 1.30.6 and 1.29.9, so a method in lower case matches on only some releases.
+func (q Request) MatchMethod(patterns, notPatterns []string) (Truth, response.Cause) {
+	result := q.match(methodKey, patterns, notPatterns)
+	q.Method = strings.ToUpper(q.Method)
+	if result != q.match(methodKey, inUpperCase(patterns), inUpperCase(notPatterns)) {
 		return Maybe, response.CauseCondition
 	}
 	return result, response.CauseDependsOnRequest
+}
+
+// inUpperCase returns patterns itself if it has no letter in lower case.
+func inUpperCase(patterns []string) []string {
+	if !slices.ContainsFunc(patterns, func(pattern string) bool { return pattern != strings.ToUpper(pattern) }) {
+		return patterns
+	}
+	upper := make([]string, len(patterns))
+	for i, pattern := range patterns {
+		upper[i] = strings.ToUpper(pattern)
+	}
+	return upper
 }

@@ -28,13 +28,13 @@ func partsOf(rule *security.Rule) (from []*security.Rule_From, to []*security.Ru
 // sourcePermission returns the calls that a source matches.
 func sourcePermission(s *security.Source) (p response.Permission) {
 	p.Users = s.GetRequestPrincipals()
-	addCondition(&p, "source.principal", s.GetPrincipals(), s.GetNotPrincipals())
-	addCondition(&p, "source.namespace", s.GetNamespaces(), s.GetNotNamespaces())
-	addCondition(&p, "source.serviceAccount", s.GetServiceAccounts(), s.GetNotServiceAccounts())
-	addCondition(&p, "source.trustDomain", s.GetTrustDomains(), s.GetNotTrustDomains())
-	addCondition(&p, "request.auth.principal", nil, s.GetNotRequestPrincipals())
-	addCondition(&p, "source.ip", s.GetIpBlocks(), s.GetNotIpBlocks())
-	addCondition(&p, "remote.ip", s.GetRemoteIpBlocks(), s.GetNotRemoteIpBlocks())
+	addCondition(&p, principalKey, s.GetPrincipals(), s.GetNotPrincipals())
+	addCondition(&p, namespaceKey, s.GetNamespaces(), s.GetNotNamespaces())
+	addCondition(&p, serviceAccountKey, s.GetServiceAccounts(), s.GetNotServiceAccounts())
+	addCondition(&p, trustDomainKey, s.GetTrustDomains(), s.GetNotTrustDomains())
+	addCondition(&p, userKey, nil, s.GetNotRequestPrincipals())
+	addCondition(&p, sourceIPKey, s.GetIpBlocks(), s.GetNotIpBlocks())
+	addCondition(&p, remoteIPKey, s.GetRemoteIpBlocks(), s.GetNotRemoteIpBlocks())
 	return p
 }
 
@@ -42,9 +42,9 @@ func sourcePermission(s *security.Source) (p response.Permission) {
 func operationPermission(o *security.Operation) (requests response.Permission) {
 	requests.Methods = o.GetMethods()
 	requests.Paths = o.GetPaths()
-	addCondition(&requests, "request.method", nil, o.GetNotMethods())
-	addCondition(&requests, "request.path", nil, o.GetNotPaths())
-	addCondition(&requests, "request.host", o.GetHosts(), o.GetNotHosts())
+	addCondition(&requests, methodKey, nil, o.GetNotMethods())
+	addCondition(&requests, pathKey, nil, o.GetNotPaths())
+	addCondition(&requests, hostKey, o.GetHosts(), o.GetNotHosts())
 	return requests
 }
 

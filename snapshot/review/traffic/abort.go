@@ -56,7 +56,7 @@ func abortingRouteOf(routes []plan.CallRoute, method, pattern string) intent.Pat
 	for i := range routes {
 		matches := admit.TruthOf(len(routes[i].Match) == 0)
 		for _, m := range routes[i].Match {
-			block := min(admit.MatchAttribute(method, m.Methods, nil, admit.MatchesPattern), matchPathPattern(m.Path, pattern))
+			block := min(MatchMethod(&m, method), matchPathPattern(m.Path, pattern))
 			if len(m.Headers)+len(m.QueryParams)+len(m.SourceLabels) > 0 {
 				block = min(block, admit.Maybe)
 			}
@@ -76,7 +76,7 @@ func abortingRouteOf(routes []plan.CallRoute, method, pattern string) intent.Pat
 func matchPathPattern(m v1.StringMatch, pattern string) admit.Truth {
 	wildcard := strings.IndexAny(pattern, "*{")
 	if wildcard < 0 {
-		return admit.TruthOf(admit.MatchesString(m, pattern))
+		return admit.TruthOf(MatchesString(m, pattern))
 	}
 
 	prefix := cmp.Or(pattern[:wildcard], "/")

@@ -467,7 +467,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 	var seen []admit.Request
 	for _, q := range requests {
 		if server != t.cluster && share.TLSMode == v1.TLSIstioMutual && !s.State.MayUseAmbient() {
-			q.ServerName = d.table.ServerName(share, t.port.Port)
+			q.Attributes = admit.Attributes{admit.ServerNameKey: {d.table.ServerName(share, t.port.Port)}}
 		}
 		seen = append(seen, q)
 	}

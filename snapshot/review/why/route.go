@@ -6,6 +6,7 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
+	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
 // matchRoute reports whether q meets any of a route's match conditions. A route without conditions matches
@@ -19,7 +20,7 @@ func matchRoute(q admit.Request, all []plan.RouteMatch) admit.Truth {
 }
 
 func matchBlock(q admit.Request, m *plan.RouteMatch) admit.Truth {
-	result := admit.MatchAttribute(q.Method, m.Methods, nil, admit.MatchesPattern)
+	result := traffic.MatchMethod(m, q.Method)
 	if len(m.Headers)+len(m.SourceLabels) > 0 {
 		result = min(result, admit.Maybe)
 	}
@@ -31,9 +32,9 @@ func matchBlock(q admit.Request, m *plan.RouteMatch) admit.Truth {
 	}
 	for name, match := range m.QueryParams {
 		value, isPresent := parameterOf(q, name)
-		result = min(result, admit.TruthOf(isPresent && admit.MatchesString(match, value)))
+		result = min(result, admit.TruthOf(isPresent && traffic.MatchesString(match, value)))
 	}
-	return min(result, admit.TruthOf(admit.MatchesString(m.Path, q.Path)))
+	return min(result, admit.TruthOf(traffic.MatchesString(m.Path, q.Path)))
 }
 
 // parameterOf returns the first value of a query parameter. Envoy matches it without decoding it.
