@@ -140,6 +140,15 @@ func (h *Host) Dial(ctx context.Context, network, address string) (net.Conn, err
 	return nil, fmt.Errorf("%s has no IPv4 address among %v", name, ips)
 }
 
+// DialFrom opens a TCP connection from one of the host's IP addresses to an IP address and a port.
+func (h *Host) DialFrom(ctx context.Context, source, address string) (conn net.Conn, err error) {
+	err = h.enter(func() error {
+		conn, err = (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(source)}}).DialContext(ctx, "tcp", address)
+		return err
+	})
+	return conn, err
+}
+
 // dialAddr connects to an IP address. It must not be given a host name, because the dialer would then open
 // sockets on other threads.
 func (h *Host) dialAddr(ctx context.Context, network, address string) (conn net.Conn, err error) {

@@ -176,6 +176,12 @@ func (c *Cluster) Apply(t testing.TB, documents string) {
 }
 
 // plural returns the name of a kind's collection.
+// DeleteAll deletes the objects of a kind in the test's namespace. The kind must not be in the core API group.
+func (c *Cluster) DeleteAll(t testing.TB, apiVersion, kind string) {
+	t.Helper()
+	c.mustRequest(t, http.MethodDelete, "/apis/"+apiVersion+"/namespaces/"+Namespace(t)+"/"+plural(kind), "")
+}
+
 func plural(kind string) string {
 	kind = strings.ToLower(kind)
 	if stem, ok := strings.CutSuffix(kind, "y"); ok && !strings.HasSuffix(stem, "a") {

@@ -94,7 +94,7 @@ func TestGain(t *testing.T) {
 		"a denial is void":               {list{allow(web), deny("{from: [{source: {namespaces: [bank]}}]}")}, list{allow(web)}, "nothing", "nothing"},
 		"a denial closes a TCP port":     {list{deny("{to: [{operation: {methods: [X]}}]}")}, list{deny("{to: [{operation: {methods: [X], ports: ['80']}}]}"), allow("{to: [{operation: {notMethods: [X]}}]}")}, "nothing", "nothing"},
 		"one segment becomes many":       {list{allow(paths("'/items/{*}'"))}, list{allow(paths("'/items/{**}'"))}, "GET /items/" + plain, "nothing"},
-		"a template becomes a prefix":    {list{allow(paths("'/items/{**}'"))}, list{allow(paths("'/items/*'"))}, "GET /items/|" + plain, "nothing"},
+		"a template becomes a prefix":    {list{allow(paths("'/items/{**}'"))}, list{allow(paths("'/items/*'"))}, "GET /items/[" + plain, "nothing"},
 		"two templates cross": {
 			list{allow(paths("'/{*}/edit'")), deny(paths("'/users/{**}'"))}, list{allow(paths("'/{*}/edit'"))},
 			"GET /users/edit" + plain, "nothing",

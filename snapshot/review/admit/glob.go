@@ -21,7 +21,7 @@ const (
 	upperCase = "XYZABCDEFGHIJKLMNOPQRSTUVW"
 	digits    = "0123456789"
 
-	// templateSymbols are the symbols that the operators of a path template match. Envoy matches no others, such as | or [.
+	// templateSymbols are the symbols that the operators of a path template match. Envoy matches no others, such as [.
 	templateSymbols = "-._~!$&'()+,;:@=*%"
 	segmentBytes    = lowerCase + upperCase + digits + templateSymbols
 )
@@ -96,7 +96,7 @@ func (a automaton) step(positions []int, b byte) (next []int) {
 }
 
 // byteClasses divides the printable bytes so that no element tells two bytes of a class apart, unless it is a literal.
-var byteClasses = []string{lowerCase, upperCase, digits, "/", templateSymbols, "|^[]"}
+var byteClasses = []string{lowerCase, upperCase, digits, "/", templateSymbols, "[]"}
 
 // distinctBytes returns a byte for each way in which a state can continue.
 func (a automaton) distinctBytes(positions []int) []byte {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -77,12 +78,16 @@ func (id Identity) mayMatch(key, pattern string) bool {
 	return false
 }
 
-// ResolveAlias replaces cluster.local in a principal, which Istio treats as an alias for the service's trust domain.
-func ResolveAlias(principal, trustDomain string) string {
-	if rest, isAlias := strings.CutPrefix(principal, "cluster.local/ns/"); isAlias {
-		return trustDomain + "/ns/" + rest
+// ResolveAlias returns what a pattern for principals means to a service in trustDomain. If the pattern has all segments of a
+// principal, Istio puts trustDomain in place of cluster.local, and of a prefix pattern that matches trustDomain.
+func ResolveAlias(pattern, trustDomain string) string {
+	first, _, _ := strings.Cut(pattern, "/")
+	isPrefix := !strings.HasPrefix(first, "*") && strings.HasSuffix(first, "*")
+	isAlias := first == intent.IstioTrustDomain || (isPrefix && MatchesPattern(first, trustDomain))
+	if !isAlias || first == trustDomain || strings.Count(pattern, "/") != principalParts-1 {
+		return pattern
 	}
-	return principal
+	return trustDomain + pattern[len(first):]
 }
 
 // DefaultAccount is the service account of the pods that specify none.

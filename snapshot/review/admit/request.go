@@ -2,6 +2,7 @@ package admit
 
 import (
 	"fmt"
+	"net/url"
 	"path"
 	"regexp"
 	"slices"
@@ -51,6 +52,7 @@ var (
 	percentEscape   = regexp.MustCompile(`%[[:xdigit:]]{2}`)
 	unreservedText  = regexp.MustCompile(`^[\w.~-]$`)
 	encodedSlash    = regexp.MustCompile(`(?i)%2f|%5c`)
+	unsafeSymbol    = regexp.MustCompile("[\"<>^`{|}]") // Envoy encodes these
 	repeatedSlashes = regexp.MustCompile(`//+`)
 )
 
@@ -76,6 +78,7 @@ func (q Request) Normalized(normalization string) Request {
 		}
 		return escape
 	})
+	q.Path = unsafeSymbol.ReplaceAllStringFunc(q.Path, url.PathEscape)
 	q.Path = removeDotSegments(strings.ReplaceAll(q.Path, `\`, "/"))
 	if decodesSlashes || normalization == "MERGE_SLASHES" {
 		q.Path = repeatedSlashes.ReplaceAllString(q.Path, "/")

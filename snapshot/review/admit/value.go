@@ -39,11 +39,12 @@ func plainCall() Attributes {
 
 // forms holds the form that each value of an attribute has. Other attributes can have any text that is not empty.
 var forms = map[string]glob{
-	principalKey: joinGlobs("*/ns/*/sa/*", atLeastOnce(anySegment)),
-	userKey:      slices.Concat(atLeastOnce(anyText), literal("/"), atLeastOnce(anySegment)),
-	methodKey:    atLeastOnce(glob{{bytes: upperCase + digits + templateSymbols, isRepeated: true}}),
-	pathKey:      append(literal("/"), anyText...),
-	hostKey:      atLeastOnce(glob{{bytes: upperCase, isInverted: true, isRepeated: true}}),
+	principalKey:  joinGlobs("*/ns/*/sa/*", atLeastOnce(anySegment)),
+	userKey:       slices.Concat(atLeastOnce(anyText), literal("/"), atLeastOnce(anySegment)),
+	methodKey:     atLeastOnce(glob{{bytes: upperCase + digits + templateSymbols, isRepeated: true}}),
+	pathKey:       append(literal("/"), anyText...),
+	ServerNameKey: slices.Concat(anyText, glob{{bytes: ".", isInverted: true}}),
+	hostKey:       atLeastOnce(glob{{bytes: upperCase, isInverted: true, isRepeated: true}}),
 }
 
 // findValues returns values for attribute that meet all conditions on it in chosen.

@@ -206,7 +206,8 @@ func (g *Generator) Call() *admit.Call {
 
 	c.Method = pick(g, "GET", "POST", "PUT", "DELETE")
 	c.Path = pick(g, "/", "/items", "/items/", "/items/7", "/items/8", "/items/7/edit", "/items/7/a/edit", "/items/7/", "/a/7/b.css",
-		"/items/a|b", "/items/a*b", "/items//edit", "/items/../admin", "/%69tems/7", "/items/7%2Fedit")
+		"/items/a|b", "/items/\"<^`{}>", "/items/[7]", "/items/a*b",
+		"/items//edit", "/items/../admin", "/%69tems/7", "/items/7%2Fedit")
 	if g.rand.IntN(2) == 0 {
 		c.Attributes["request.auth.principal"] = []string{pick(g, Issuers...) + "/" + pick(g, "ann", "bob")}
 		c.Attributes["request.auth.claims[groups]"] = pick(g, nil, []string{"staff"}, []string{"ops", "staff"}, []string{"other"})
