@@ -77,7 +77,7 @@ type Addresses struct {
 }
 
 // SidecarAccess returns a plan that contains only the service's access rules, as sidecars and waypoints enforce
-// them.
+// them. For pods without a proxy, it contains their NetworkPolicy.
 func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	u := &Unit{Source: sourceOf(svc), Cluster: newCluster(cluster), ServerConfig: &ServerConfig{}}
 	p := newServiceWithoutEndpoints(st, svc, cluster, nil)
@@ -85,8 +85,11 @@ func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 		p = newFormerService(st, svc, cluster)
 	}
 	p = p.ofIntent()
-	if p.IsInMesh && p.IsLocal {
+	if p.IsLocal {
 		u.ServerConfig.Pods = p.Pods
+		u.ServerConfig.NetworkPolicy = planNetworkPolicy(p, nil)
+	}
+	if p.IsInMesh && p.IsLocal {
 		u.ServerConfig.Access = planAccess(p, newIngress(p, nil), nil)
 		u.ServerConfig.MutualTLS = planMutualTLS(p, nil)
 		u.ServerConfig.PathFilter = planPathFilter(p, u.ServerConfig.Access)

@@ -296,6 +296,9 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 	return out
 }
 
+// Cluster returns the cluster of the callers.
+func (r *CallerRoutes) Cluster() intent.Path { return r.plan.cluster.Path }
+
 // NetworkPorts returns the ports that the client at path may call if the service has no sidecar, in which case
 // only the NetworkPolicy restricts callers. path is "" for apps that are not declared clients.
 func (r *CallerRoutes) NetworkPorts(path intent.Path) []v1.ServicePort {

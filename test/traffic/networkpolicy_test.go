@@ -1,11 +1,13 @@
 package traffic
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
@@ -43,6 +45,46 @@ func TestWithoutMesh(t *testing.T) {
 	mesh.Await(t, "the client's datagram to return", func() error { return sendDatagram(t, near, host+":53") })
 	if sendDatagram(t, stranger, host+":53") == nil {
 		t.Error("a stranger's datagram has returned")
+	}
+}
+
+// TestWhyReadsNetworkPolicy checks that why agrees with the firewall where a client's deny rule closes a port for another client,
+// whose pods have the same labels.
+func TestWhyReadsNetworkPolicy(t *testing.T) {
+	t.Parallel()
+	m := mesh.New(t)
+	a := m.Cluster(t, "a")
+	a.EnforceNetworkPolicies(t)
+	server := a.Pod(t, mesh.PodConfig{App: "legacy", NoSidecar: true})
+	web := a.Pod(t, mesh.PodConfig{App: "web", NoSidecar: true})
+	m.Apply(t, `
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: "${NS}"}
+spec:
+  apps: {legacy: {labels: {app: legacy}}, web: {labels: {app: web}}, job: {labels: {app: web}}}
+  placements: [{apps: [legacy, web, job], clusters: [a]}]
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: legacy, project: "${NS}", group: prod}
+spec:
+  mesh: none
+  ports: [{port: 8080, protocol: HTTP}, {port: 9090, protocol: HTTP}]
+  clients: [web, {name: job, deny: [{ports: [9090]}]}]
+`)
+	installBundle(t, m, a, "NetworkPolicy")
+	expectCases(t, []callCase{{web, "GET http://" + server.IP + ":8080", 200}, {web, "GET http://" + server.IP + ":9090", mesh.NoAnswer}})
+
+	for port, want := range map[string]response.Verdict{"8080": response.VerdictAllowed, "9090": response.VerdictRefused} {
+		out, _ := m.Hub.TryRun(t, "", "why", "web", "legacy", "--port", port, "-o", "json") // the exit code repeats the verdict
+		var answer response.Explanation
+		if err := json.Unmarshal([]byte(out), &answer); err != nil {
+			t.Fatalf("%v in %s", err, out)
+		}
+		if answer.Pending == nil || answer.Pending.Verdict != want { // no installer has acknowledged the bundle
+			t.Errorf("port %s: want the pending verdict %s, got:\n%s", port, want, out)
+		}
 	}
 }
 

@@ -3,18 +3,13 @@ package admit
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
+	"iter"
 	"slices"
-	"strconv"
-	"strings"
 
 	"google.golang.org/protobuf/types/known/structpb"
-	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -26,8 +21,34 @@ func NetworkPolicyOf(o Object) networkingv1.NetworkPolicySpec {
 	return policy.Spec
 }
 
-// AdmitsEveryPod reports whether rule lets all pods of the cluster connect to port.
-func AdmitsEveryPod(rule *networkingv1.NetworkPolicyIngressRule, port int) bool {
+// RestrictsPods reports whether the NetworkPolicies among policies restrict ingress, and have no rule that opens port to all pods.
+func RestrictsPods(policies []Object, port int) bool {
+	isRestricted := false
+	for _, spec := range ingressPolicies(policies) {
+		isRestricted = true
+		if slices.ContainsFunc(spec.Ingress, func(r networkingv1.NetworkPolicyIngressRule) bool { return admitsEveryPod(&r, port) }) {
+			return false
+		}
+	}
+	return isRestricted
+}
+
+// ingressPolicies yields the namespace and the spec of each NetworkPolicy among policies that restricts ingress.
+func ingressPolicies(policies []Object) iter.Seq2[string, networkingv1.NetworkPolicySpec] {
+	return func(yield func(string, networkingv1.NetworkPolicySpec) bool) {
+		for _, o := range policies {
+			if o.Type.ID != resource.NetworkPolicy {
+				continue
+			}
+			if spec := NetworkPolicyOf(o); LimitsDirection(spec, networkingv1.PolicyTypeIngress) && !yield(o.Namespace, spec) {
+				return
+			}
+		}
+	}
+}
+
+// admitsEveryPod reports whether rule lets all pods of the cluster connect to port.
+func admitsEveryPod(rule *networkingv1.NetworkPolicyIngressRule, port int) bool {
 	isEveryPod := func(peer networkingv1.NetworkPolicyPeer) bool {
 		return peer.NamespaceSelector != nil && peer.NamespaceSelector.Size()+peer.PodSelector.Size() == 0
 	}
@@ -55,144 +76,4 @@ func LimitsDirection(spec networkingv1.NetworkPolicySpec, direction networkingv1
 		return direction == networkingv1.PolicyTypeIngress || len(spec.Egress) > 0
 	}
 	return slices.Contains(spec.PolicyTypes, direction)
-}
-
-// The attributes that only a NetworkPolicy tests. A label's attribute ends with the label's key.
-const (
-	transportKey    = "connection.protocol"
-	podLabelPrefix  = "source.pod.labels/"
-	namespacePrefix = "source.namespace.labels/"
-
-	// podNamespaceKey is absent unless the caller is a pod in the same cluster.
-	podNamespaceKey = namespacePrefix + corev1.LabelMetadataName
-)
-
-// A Network holds the connections that the NetworkPolicies of some pods admit.
-type Network struct{ terms []term }
-
-// NewNetwork reads the NetworkPolicies among policies. Unless one of them restricts ingress, all connections are admitted.
-func NewNetwork(policies []Object) Network {
-	var n Network
-	isRestricted := false
-	for _, o := range OfType(policies, resource.NetworkPolicy) {
-		spec := NetworkPolicyOf(o)
-		if !LimitsDirection(spec, networkingv1.PolicyTypeIngress) {
-			continue
-		}
-		isRestricted = true
-		for _, rule := range spec.Ingress {
-			for _, peers := range peerTerms(rule.From, o.Namespace) {
-				for _, ports := range portTerms(rule.Ports) {
-					n.terms = append(n.terms, peers.with(ports...))
-				}
-			}
-		}
-	}
-	if !isRestricted {
-		n.terms = []term{{}}
-	}
-	return n
-}
-
-// A Peer is a caller as a NetworkPolicy sees it.
-type Peer struct {
-	IsPod     bool              // in the cluster of the called pods
-	Namespace string            // of the pod; "" stands for a namespace that no policy names
-	Labels    map[string]string // all labels of the pod
-	CIDRs     []string          // it may connect from each of these ranges; its address is unknown if there are none
-}
-
-// Admits reports whether a peer may connect to a port of the pods. The result is [Maybe] if that depends on its address.
-func (n Network) Admits(from Peer, protocol corev1.Protocol, port int) Truth {
-	attributes := Attributes{transportKey: {string(protocol)}}
-	if from.IsPod {
-		attributes[podNamespaceKey] = []string{cmp.Or(from.Namespace, unknownName)}
-		for key, value := range from.Labels {
-			attributes[podLabelPrefix+key] = []string{value}
-		}
-	}
-	if len(from.CIDRs) > 0 {
-		attributes[sourceIPKey] = from.CIDRs
-	}
-	return n.judge(attributes, port)
-}
-
-// judge reports whether n admits a connection. Only an address or an assumption can be unknown, and other attributes are absent.
-func (n Network) judge(attributes Attributes, port int) Truth {
-	admits := Never
-	ports := []string{strconv.Itoa(port)}
-	for _, t := range n.terms {
-		isMatch := Always
-		for _, c := range t {
-			values, isKnown := attributes[c.attribute]
-			switch {
-			case c.attribute == portKey:
-				isMatch = min(isMatch, TruthOf(c.holds(ports)))
-			case !isKnown && (isAddress(c.attribute) || strings.HasPrefix(c.attribute, assumptionPrefix)):
-				isMatch = min(isMatch, Maybe)
-			default:
-				isMatch = min(isMatch, TruthOf(c.holds(values)))
-			}
-		}
-		admits = max(admits, isMatch)
-	}
-	return admits
-}
-
-// peerTerms returns the callers that a rule of a NetworkPolicy in namespace admits.
-func peerTerms(peers []networkingv1.NetworkPolicyPeer, namespace string) (terms []term) {
-	if len(peers) == 0 {
-		return []term{{}}
-	}
-	for _, peer := range peers {
-		var t term
-		switch {
-		case peer.IPBlock != nil:
-			t = t.withValues(sourceIPKey, []string{peer.IPBlock.CIDR}, peer.IPBlock.Except)
-		case peer.NamespaceSelector == nil:
-			t = term{has(podNamespaceKey, namespace)}
-		default:
-			t = selectorTerm(namespacePrefix, peer.NamespaceSelector).with(has(podNamespaceKey, "*"))
-		}
-		terms = append(terms, t.with(selectorTerm(podLabelPrefix, peer.PodSelector)...))
-	}
-	return terms
-}
-
-// selectorTerm returns the conditions of a selector, which may be nil. prefix turns the key of a label into its attribute.
-func selectorTerm(prefix string, selector *metav1.LabelSelector) (t term) {
-	if selector == nil {
-		return nil
-	}
-	for _, key := range sorted.Keys(selector.MatchLabels) {
-		t = append(t, has(prefix+key, selector.MatchLabels[key]))
-	}
-	for _, e := range selector.MatchExpressions {
-		c := has(prefix+e.Key, e.Values...)
-		if len(e.Values) == 0 {
-			c.patterns = []string{"*", ""}
-		}
-		c.isNegated = e.Operator == metav1.LabelSelectorOpNotIn || e.Operator == metav1.LabelSelectorOpDoesNotExist
-		t = append(t, c)
-	}
-	return t
-}
-
-// portTerms returns the ports that a rule of a NetworkPolicy opens.
-func portTerms(ports []networkingv1.NetworkPolicyPort) (terms []term) {
-	if len(ports) == 0 {
-		return []term{{}}
-	}
-	for _, p := range ports {
-		t := term{has(transportKey, string(*cmp.Or(p.Protocol, new(corev1.ProtocolTCP))))}
-		switch {
-		case p.Port == nil:
-		case p.Port.Type == intstr.String:
-			t = append(t, assume("the port is named "+p.Port.StrVal))
-		default:
-			t = append(t, has(portKey, fmt.Sprint(p.Port.IntVal, "-", *cmp.Or(p.EndPort, &p.Port.IntVal))))
-		}
-		terms = append(terms, t)
-	}
-	return terms
 }

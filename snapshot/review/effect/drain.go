@@ -249,7 +249,7 @@ func listenerConfig(s *traffic.Builder, p applied.Pods) (out []string) {
 	for _, o := range slices.Concat(policies, s.RawObjectsOf(p, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension)) {
 		isAuthorization := o.Type.ID == resource.AuthorizationPolicy
 		switch {
-		case admit.HasTargets(o), o.Type.ID == resource.PeerAuthentication:
+		case admit.HasTargets(o), o.Type.ID == resource.PeerAuthentication, o.Type.ID == resource.NetworkPolicy:
 		case isAuthorization && !o.IsRaw() && admit.ActionOf(o) == security.AuthorizationPolicy_ALLOW:
 			service := o.Annotations[resource.IntentsAnnotation]
 			rules := &security.AuthorizationPolicy{Rules: o.Spec.(*security.AuthorizationPolicy).Rules}

@@ -441,7 +441,7 @@ func (c *policyDiff) protectionOf(st *state.State, t *target, cluster intent.Pat
 	p.cluster = record.ClusterSpec()
 	for _, service := range selectingServices(st, t) {
 		if topology.IsAppOnCluster(st, service.Path.Group(), service.ServiceSpec().App, record) {
-			p.addService(c.diff, service, record)
+			p.addService(service, record)
 		}
 	}
 	revision := record.ClusterSpec().IstioRevision()

@@ -5,13 +5,11 @@ import (
 	"strconv"
 
 	security "istio.io/api/security/v1beta1"
-	networkingv1 "k8s.io/api/networking/v1"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -30,11 +28,8 @@ type protection struct {
 }
 
 // addService adds the policies of a service, as sidecars enforce them. Other data planes enforce the same.
-func (p *protection) addService(d *diff.Diff, service, cluster *intent.Object) {
+func (p *protection) addService(service, cluster *intent.Object) {
 	u := plan.SidecarAccess(p.state, service, cluster)
-	if !service.ServiceSpec().HasSidecar() {
-		u = d.Classifier(p.state, service, plan.AllParts).ClassOf(cluster).Output().Plan
-	}
 	p.services = append(p.services, service)
 	configs := generate.SidecarPolicies(u)
 	for i := range configs {
@@ -104,24 +99,12 @@ func (p *protection) stateAt(port int) portState {
 		})
 	}
 	mode, _ := admit.TLSModeAt(p.policies, p.cluster.RootNamespace(), port)
-	s := portState{
+	return portState{
 		requiresMutualTLS: !mode.Accepts(false),
 		refusesMesh:       refuses(admit.Identity{TrustDomain: "stranger.invalid"}),
 		refusesPlaintext:  refuses(admit.Identity{}),
+		hasNetworkPolicy:  admit.RestrictsPods(p.policies, port),
 	}
-	for _, o := range admit.OfType(p.policies, resource.NetworkPolicy) {
-		spec := admit.NetworkPolicyOf(o)
-		if len(spec.PolicyTypes) > 0 && !slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeIngress) {
-			continue
-		}
-		s.hasNetworkPolicy = !slices.ContainsFunc(spec.Ingress, func(r networkingv1.NetworkPolicyIngressRule) bool {
-			return admit.AdmitsEveryPod(&r, port)
-		})
-		if !s.hasNetworkPolicy {
-			break
-		}
-	}
-	return s
 }
 
 // clientOf returns the client that a generated AuthorizationPolicy belongs to, or "".

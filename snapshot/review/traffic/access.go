@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -23,13 +25,8 @@ func (c *ServiceCalls) VerdictAt(
 	from plan.Caller,
 ) admit.Verdict {
 	if !r.Service.HasSidecar() {
-		if r.IsNetworkPeer(from) {
+		if c.NetworkAdmits(from, r.Cluster(), cluster, port) == admit.Always {
 			return admit.Verdict{Access: response.Access{Allow: []response.Permission{{}}}}
-		}
-		for _, client := range append(r.NetworkClientsSelecting(from), from.Client) {
-			if slices.ContainsFunc(r.NetworkPorts(client), func(p v1.ServicePort) bool { return p.Port == port.Port }) {
-				return admit.Verdict{Access: response.Access{Allow: []response.Permission{{}}}}
-			}
 		}
 		return admit.Verdict{}
 	}
@@ -52,6 +49,25 @@ func (c *ServiceCalls) VerdictAt(
 		c.verdicts[key] = v
 	}
 	return v
+}
+
+// NetworkAdmits reports whether the NetworkPolicies of the service's pods on server admit a caller on cluster to port. A client
+// is taken to have the pod labels and the addresses that it declares.
+func (c *ServiceCalls) NetworkAdmits(from plan.Caller, cluster, server intent.Path, port v1.ServicePort) admit.Truth {
+	peer := admit.Peer{Namespace: from.Namespace, Labels: from.Labels}
+	if client := c.State.Get(from.Client); client != nil {
+		peer.CIDRs = client.ClientSpec().CIDRs
+		if cluster != server && len(peer.CIDRs) == 0 { // a client in another cluster can be identified only by address
+			return admit.Never
+		}
+		if labels := c.State.PodLabels(client); labels != "" {
+			peer.Labels = plan.Labels(labels)
+		}
+	}
+	if cluster != server {
+		peer = admit.Peer{CIDRs: peer.CIDRs}
+	}
+	return c.NetworkOf(c.PodsOf(c.Service, server)).Admits(peer, corev1.Protocol(plan.TransportProtocol(port)), port.PodPort())
 }
 
 // An answer is the service's verdict on a class of equivalent clusters.

@@ -3,8 +3,6 @@ package why
 import (
 	"slices"
 
-	networkingv1 "k8s.io/api/networking/v1"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -61,7 +59,7 @@ func (t *trace) enterPods(
 
 	port, _ := portOf(spec, t.port.Port)
 	if !spec.HasSidecar() {
-		o := unlessUnevaluated(a.passNetworkPolicy(), a.unevaluatedNetworkPolicies())
+		o := unlessUnevaluated(a.passNetworkPolicy(port), a.unevaluatedNetworkPolicies())
 		return []response.Hop{
 			t.newHop(response.HopTLS, server, passes("the service has no proxy, so the call doesn't use mutual TLS")),
 			t.newHop(response.HopPolicy, server, o),
@@ -186,81 +184,4 @@ func (a *arrival) authorize(q admit.Request) response.Outcome {
 		a.addNote("The call needs no token, but the service refuses an invalid one.")
 	}
 	return o
-}
-
-// passNetworkPolicy returns the outcome at pods without a proxy, which only a NetworkPolicy protects.
-func (a *arrival) passNetworkPolicy() response.Outcome {
-	st := a.server.State
-	from := a.cluster
-	if a.service == nil || st.Get(from) == nil {
-		return allowed(response.CauseOpen, "", "no policy restricts who may call the pods")
-	}
-	r := a.callsOf(a.server, a.service).From(from)
-	by := a.service.Path
-	isOpenTo := func(client intent.Path) bool {
-		return slices.ContainsFunc(r.NetworkPorts(client), func(p v1.ServicePort) bool { return p.Port == a.port.Port })
-	}
-	// If the client has no labels, the app's labels come from other intents, which may describe other pods.
-	unlessLabelsAreInferred := func(o response.Outcome) response.Outcome {
-		if a.client == nil || a.app.isGateway || st.PodLabels(a.client) != "" {
-			return o
-		}
-		fix := a.editFix("Set apps."+a.app.name+".labels", a.app.group)
-		return unknown(response.CauseCondition, a.client.Path, fix,
-			"the NetworkPolicy admits pods with %s, but the pod labels of %s are unknown",
-			a.app.appLabel, a.name(a.client.Path))
-	}
-	switch {
-	case isOpenTo(""):
-		return allowed(response.CauseOpen, by, "%s does not restrict these callers", a.name(by))
-	case a.client != nil && isOpenTo(a.client.Path):
-		return allowed(response.CauseClient, a.client.Path, "the NetworkPolicy admits %s", a.name(a.client.Path))
-	case r.IsNetworkPeer(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()}):
-		return unlessLabelsAreInferred(a.explainPeer(by))
-	}
-	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
-	var clients []*intent.Object
-	for _, service := range topology.IntentsOfService(st, a.service) {
-		if _, hasPort := portOf(service.ServiceSpec(), a.port.Port); hasPort {
-			clients = slices.AppendSeq(clients, st.List(intent.KindClient, service.Path))
-		}
-	}
-	for _, client := range clients {
-		switch spec := client.ClientSpec(); {
-		case !isOpenTo(client.Path):
-		case slices.Contains(selecting, client.Path) && a.app.isAppOf(client): // the app has several clients
-			return unlessLabelsAreInferred(allowed(response.CauseClient, client.Path, "the NetworkPolicy admits %s", a.name(client.Path)))
-		case slices.Contains(selecting, client.Path):
-			return unlessLabelsAreInferred(allowed(response.CauseSharedIdentity, client.Path,
-				"the NetworkPolicy admits %s, and %s has the same pod labels", a.name(client.Path), &a.app))
-		case len(spec.CIDRs) > 0:
-			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits the addresses of %s", a.name(client.Path))
-		case a.app.isAppOf(client) && slices.Contains(st.ClientNamespaces(client), a.app.namespace):
-			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits only the pods of %s with %s",
-				&a.app, st.PodLabels(client))
-		}
-	}
-	a.addNote("Only a NetworkPolicy refuses the call, and some network plugins don't enforce NetworkPolicies.")
-	if a.client == nil {
-		return a.explainUndeclared(st, a.service)
-	}
-	if from != a.pods.Cluster && len(a.client.ClientSpec().CIDRs) == 0 {
-		return refused(response.CauseIdentity, a.client.Path, a.editFix("Add cidrs to the client", a.client.Path),
-			"the NetworkPolicy can recognize callers from other clusters only by IP address")
-	}
-	if st.PodLabels(a.client) == "" && !a.app.isGateway {
-		return refused(response.CauseNotAClient, a.client.Path, a.editFix("Set apps."+a.app.name+".labels", a.app.group),
-			"the NetworkPolicy does not admit %s, whose pod labels are unknown",
-			a.name(a.client.Path))
-	}
-	return refused(response.CauseNoMatchingRule, a.client.Path,
-		a.editFix("Change the client's allow or deny list", a.client.Path), "the NetworkPolicy does not admit %s to this port",
-		a.name(a.client.Path))
-}
-
-// unevaluatedNetworkPolicies returns the raw NetworkPolicies that may apply to either end of the call.
-func (a *arrival) unevaluatedNetworkPolicies() []response.Unevaluated {
-	from := applied.Pods{Cluster: a.cluster, Namespace: a.app.namespace, Labels: a.app.labels()}
-	return append(a.server.UnevaluatedNetworkPolicies(a.pods, networkingv1.PolicyTypeIngress),
-		a.graphBuilderOn(from.Cluster).UnevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress)...)
 }

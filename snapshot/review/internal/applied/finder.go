@@ -18,6 +18,7 @@ type Finder struct {
 	Policies      map[PodsKey][]admit.Object
 	policyIndexes map[PodsKey]*policyIndex
 	generated     map[*intent.Object]servicePolicies
+	networks      map[PodsKey]admit.Network
 }
 
 // NewFinder returns a finder that hides the names of the raw objects for which canSee is false.
@@ -30,5 +31,6 @@ func NewFinder(st *state.State, canSee func(intent.Path, ...intent.Path) bool) *
 		Policies:           map[PodsKey][]admit.Object{},
 		policyIndexes:      map[PodsKey]*policyIndex{},
 		generated:          map[*intent.Object]servicePolicies{},
+		networks:           map[PodsKey]admit.Network{},
 	}
 }

@@ -88,6 +88,16 @@ func IsFilteredBesideKeptAllow(st *state.State, service *intent.Object) bool {
 	return isLimited && slices.ContainsFunc(topology.PodServices(st, service), intent.KeepsAllowPolicy)
 }
 
+// NetworkOf returns what the generated NetworkPolicies of p admit. See also [Finder.UnevaluatedNetworkPolicies].
+func (s *Finder) NetworkOf(p Pods) admit.Network {
+	network, isKnown := s.networks[p.Key()]
+	if !isKnown {
+		network = admit.NewNetwork(s.PoliciesOf(p))
+		s.networks[p.Key()] = network
+	}
+	return network
+}
+
 // ClosingPolicies returns the policies that close a namespace on a cluster.
 func ClosingPolicies(st *state.State, namespace string, cluster *intent.Object) (out []admit.Object) {
 	for _, group := range plan.ClosingGroups(st, namespace, cluster) {
