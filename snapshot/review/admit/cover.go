@@ -51,7 +51,7 @@ func RequestsOf(o Object, port int) (out []intent.CallSet) {
 		}
 		rule.When = slices.DeleteFunc(rule.When, func(c *security.Condition) bool { return isAboutCaller(c.GetKey()) })
 		for _, requests := range e.rule(o, rule) {
-			out = append(out, CallSetOf(&requests))
+			out = append(out, callSetOf(&requests))
 		}
 	}
 	return out

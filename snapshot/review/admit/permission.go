@@ -60,11 +60,11 @@ func simplify(all []response.Permission) []response.Permission {
 
 // Includes reports whether p is certain to match every call that other matches.
 func Includes(p, other *response.Permission) bool {
-	return intent.Covers([]intent.CallSet{CallSetOf(p)}, CallSetOf(other))
+	return intent.Covers([]intent.CallSet{callSetOf(p)}, callSetOf(other))
 }
 
-// CallSetOf returns the calls that p matches.
-func CallSetOf(p *response.Permission) intent.CallSet {
+// callSetOf returns the calls that p matches.
+func callSetOf(p *response.Permission) intent.CallSet {
 	return intent.CallSet{Methods: p.Methods, Paths: p.Paths, Users: p.Users, When: p.When}
 }
 

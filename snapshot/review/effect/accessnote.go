@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
-// AccessNotes describes changes to the access that services grant implicitly, beyond the declared calls.
-func (c *comparison) AccessNotes() (out []string) {
+// accessNotes describes changes to the access that services grant implicitly, beyond the declared calls.
+func (c *comparison) accessNotes() (out []string) {
 	old, next := c.before.State, c.after.State
 	for _, path := range sorted.Unique(slices.Concat(c.units, affected.UnitsSharingAccounts(next, c.changes))) {
 		if !c.after.CanSee("", path) {

@@ -35,16 +35,17 @@ func (c *comparison) compareCalls() []response.CallChange {
 	before := c.before
 	after := c.after
 	out := []response.CallChange{}
-	matchMovedCalls(before, after)
-	all := maps.Clone(before.Calls)
-	maps.Copy(all, after.Calls)
+	traffic.MatchMovedCalls(before, after)
+	keys := slices.Concat(before.Keys(), after.Keys())
+	slices.SortFunc(keys, traffic.CallKey.Compare)
+	keys = slices.Compact(keys)
 	identities := map[traffic.CallKey]int{}
-	for key := range all {
+	for _, key := range keys {
 		identities[key.WithoutIdentity()]++
 	}
-	for _, key := range slices.SortedFunc(maps.Keys(all), traffic.CallKey.Compare) {
+	for _, key := range keys {
 		for _, change := range c.compareCall(key) {
-			change.Clusters = c.groups.OfClasses(all[key].Division.Refs(change.Clusters))
+			change.Clusters = c.groups.OfClasses(cmp.Or(after.Call(key), before.Call(key)).Division.Refs(change.Clusters))
 			title := wording.CallerTitle(&change.From, change.Identity, identities[key.WithoutIdentity()] > 1)
 			describeChange(&change, title, c.groups.Groups)
 			if len(change.NotEvaluated) > 0 {
@@ -56,46 +57,11 @@ func (c *comparison) compareCalls() []response.CallChange {
 	return out
 }
 
-// matchMovedCalls re-keys each call in before to its key in after, if the two keys differ only in the apps'
-// groups. Proxies identify a call by its caller and host, regardless of where the intents are stored.
-func matchMovedCalls(before, after *traffic.Builder) {
-	removed := callsMissingFrom(before, after)
-	for ungrouped, added := range callsMissingFrom(after, before) {
-		if len(added) != 1 || len(removed[ungrouped]) != 1 {
-			continue
-		}
-		previous, current := removed[ungrouped][0], added[0]
-		call := before.Calls[previous]
-		call.Intent = after.Calls[current].Intent
-		delete(before.Calls, previous)
-		before.Calls[current] = call
-		before.Nodes[current.From] = after.Nodes[current.From]
-	}
-}
-
-// callsMissingFrom returns the keys of the calls that other lacks, indexed by the key without groups.
-func callsMissingFrom(s, other *traffic.Builder) map[traffic.CallKey][]traffic.CallKey {
-	withoutGroup := func(node string) string { return strings.TrimPrefix(node, string(s.Nodes[node].Group)) }
-	missing := map[traffic.CallKey][]traffic.CallKey{}
-	for key := range s.Calls {
-		if other.Calls[key] != nil {
-			continue
-		}
-		ungrouped := key
-		ungrouped.To = withoutGroup(key.To)
-		if key.Identity != "" { // without an identity, only the group distinguishes callers in different namespaces
-			ungrouped.From = withoutGroup(key.From)
-		}
-		missing[ungrouped] = append(missing[ungrouped], key)
-	}
-	return missing
-}
-
 // compareCall compares one call before and after the change, from every cluster. The returned changes have no
 // Text yet, and list only representative clusters.
 func (c *comparison) compareCall(key traffic.CallKey) []response.CallChange {
 	before, after := c.before, c.after
-	call := callVersions{comparison: c, key: key, old: before.Calls[key], next: after.Calls[key]}
+	call := callVersions{comparison: c, key: key, old: before.Call(key), next: after.Call(key)}
 	intentFields := sync.OnceValue(call.changedIntentFields)
 	podChanges := sync.OnceValue(call.changedPodSettings)
 	var out []response.CallChange
@@ -104,7 +70,7 @@ func (c *comparison) compareCall(key traffic.CallKey) []response.CallChange {
 		fields, now, before, notEvaluated string // joined sentences
 	}
 	indexes := map[changeKey]int{} // each change's index in out
-	from := nodeOf(key.From, after, before)
+	from := c.nodeOf(key.From)
 	clusters := maps.Clone(waysOf(before, key))
 	maps.Copy(clusters, waysOf(after, key))
 	for _, cluster := range sorted.Keys(clusters) {
@@ -164,7 +130,7 @@ func (c *comparison) compareCall(key traffic.CallKey) []response.CallChange {
 			indexes[id] = i
 			change.From = from
 			change.Identity = key.Identity
-			change.To = nodeOf(key.To, after, before)
+			change.To = c.nodeOf(key.To)
 			change.Host, change.Port = key.Host, key.Port
 			out = append(out, change)
 		}
@@ -190,8 +156,8 @@ func isDeparture(reason string) bool {
 // Proxies check identities, not intents, so a former client may still be admitted.
 func unlistedWay(key traffic.CallKey, cluster string, before, after *traffic.Builder) response.Way {
 	rejection := func(reason string) response.Way { return response.Way{Problems: []string{reason}} }
-	from := before.Nodes[key.From]
-	call := before.Calls[key]
+	from := before.Node(key.From)
+	call := before.Call(key)
 	service := after.State.Get(call.Intent)
 	path := intent.ParseClusterName(cluster)
 	record := after.State.Get(path)
@@ -256,9 +222,9 @@ func unlistedWay(key traffic.CallKey, cluster string, before, after *traffic.Bui
 
 // explainUnlistedClient says why an app that has not left its cluster no longer makes a call to a service that still exists.
 func explainUnlistedClient(key traffic.CallKey, before, after *traffic.Builder) string {
-	from := before.Nodes[key.From]
-	old := before.Calls[key].Unit
-	service := after.State.Get(before.Calls[key].Intent)
+	from := before.Node(key.From)
+	old := before.Call(key).Unit
+	service := after.State.Get(before.Call(key).Intent)
 	spec := service.ServiceSpec()
 	clients := topology.ClientsOfApp(after.State, service.Path, state.App{Group: from.Group, Name: from.Name})
 	hasIdentity := func(client *intent.Object) bool {
@@ -283,20 +249,10 @@ func explainUnlistedClient(key traffic.CallKey, before, after *traffic.Builder) 
 }
 
 func waysOf(s *traffic.Builder, key traffic.CallKey) map[string]response.Way {
-	if call := s.Calls[key]; call != nil {
+	if call := s.Call(key); call != nil {
 		return call.Ways
 	}
 	return map[string]response.Way{}
-}
-
-// nodeOf returns the node with the given id from the first of graphBuilders that has it.
-func nodeOf(id string, graphBuilders ...*traffic.Builder) response.TrafficNode {
-	for _, s := range graphBuilders {
-		if n, ok := s.Nodes[id]; ok {
-			return n
-		}
-	}
-	return response.TrafficNode{}
 }
 
 // compareWays compares the calls from one cluster before and after a change.
@@ -440,4 +396,12 @@ func redactedVerdict(w *response.Way) string {
 		return "all requests are allowed"
 	}
 	return "some requests are allowed"
+}
+
+// nodeOf returns the node with the given ID after the change or, if it is gone, before the change.
+func (c *comparison) nodeOf(id string) response.TrafficNode {
+	if n := c.after.Node(id); n.ID != "" {
+		return n
+	}
+	return c.before.Node(id)
 }

@@ -32,9 +32,9 @@ type comparison struct {
 	otherListeners map[applied.PodsKey]bool // the results of hasOtherListener
 }
 
-// NewComparison finds the units and clusters that are affected by changes, the differences between f's two
+// newComparison finds the units and clusters that are affected by changes, the differences between f's two
 // States.
-func NewComparison(f *clusterclass.Fleet, changes []state.Change, known []response.ClusterGroup) *comparison {
+func newComparison(f *clusterclass.Fleet, changes []state.Change, known []response.ClusterGroup) *comparison {
 	return newComparisonWith(f, changes, known, (*comparison).addNeighbors)
 }
 

@@ -2,6 +2,7 @@ package effect
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -83,15 +84,14 @@ func TestChainWork(t *testing.T) {
 			store := fleettest.Shops(t, chain)
 			for _, op := range []intent.Op{chain.ShopOp(t, shops), readOnlyOp(t, "local-0", "local-1"), readOnlyOp(t, "central-0", "local-0"), traffictest.ScopeOp(t, "local-0", v1.ScopeFleet, false)} {
 				old, next, changes := store.MustChange(t, op)
-				c, p := NewComparison(clusterclass.NewFleet(nil, old, next), changes, nil), &response.Preview{}
+				c, p := newComparison(clusterclass.NewFleet(nil, old, next), changes, nil), &response.Preview{}
 				if err := c.addTo(t.Context(), p); err != nil {
 					t.Fatal(err)
 				}
-				sizes, wideWork = append(sizes, len(c.fleet.FinestDivision().Representatives), len(c.after.Policies), len(p.Traffic), len(p.Drains), len(p.Notes), len(p.ClusterGroups)), c.after.Work
+				sizes, wideWork = append(sizes, len(c.fleet.FinestDivision().Members), reflect.ValueOf(*c.after.Finder).FieldByName("policies").Len(), len(p.Traffic), len(p.Drains), len(p.Notes), len(p.ClusterGroups)), c.after.Work
 			}
-			f := clusterclass.NewFleet(nil, store.State())
-			g := traffictest.Must(traffic.GraphOfFleet(t.Context(), f, traffic.Query{}))
-			return append(sizes, len(f.FinestDivision().Representatives), len(traffictest.Sentences(g)), len(g.ClusterGroups)), wideWork
+			g := traffictest.Must(traffic.NewGraph(t.Context(), store.State(), traffic.Query{}))
+			return append(sizes, len(traffictest.Sentences(g)), len(g.ClusterGroups)), wideWork
 		}
 		small, smallWork := measure(100)
 		large, largeWork := measure(400)

@@ -90,7 +90,7 @@ func TestDrainsOfClosedNamespace(t *testing.T) {
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step.name, diff)
 		}
-		isCompared := slices.Contains(NewComparison(clusterclass.NewFleet(nil, old, next), changes, nil).units, fleettest.ServicePath(0, 0))
+		isCompared := slices.Contains(newComparison(clusterclass.NewFleet(nil, old, next), changes, nil).units, fleettest.ServicePath(0, 0))
 		if isCompared && step.want == nil {
 			t.Errorf("%s: the calls to the service are compared, although the write can't affect them", step.name)
 		}

@@ -34,7 +34,7 @@ func AddEffects(
 	d *diff.Diff,
 	canSee func(cluster intent.Path, intents ...intent.Path) bool,
 ) error {
-	return NewComparison(clusterclass.NewFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups).addTo(ctx, p)
+	return newComparison(clusterclass.NewFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups).addTo(ctx, p)
 }
 
 // Compare returns the calls that become possible or impossible between old and next, or that have a changed
@@ -46,14 +46,14 @@ func Compare(
 	changes []state.Change,
 	canSee func(cluster intent.Path, intents ...intent.Path) bool,
 ) ([]response.CallChange, error) {
-	return NewComparison(clusterclass.NewFleet(canSee, old, next), changes, nil).callChanges(ctx)
+	return newComparison(clusterclass.NewFleet(canSee, old, next), changes, nil).callChanges(ctx)
 }
 
 func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
 	calls, err := c.callChanges(ctx)
 	p.Traffic = calls
 	p.Drains = c.drains()
-	p.Notes = slices.Concat(c.closureNotes(), c.notes(), c.AccessNotes())
+	p.Notes = slices.Concat(c.closureNotes(), c.notes(), c.accessNotes())
 	p.ClusterGroups = append(p.ClusterGroups, c.groups.UsedIn(effectTexts(p))...)
 	return err
 }

@@ -12,13 +12,11 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/snapshot/review/internal/clusterclass"
 	"github.com/meshwright/meshwright/snapshot/review/internal/traffictest"
-	"github.com/meshwright/meshwright/snapshot/review/traffic"
 	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
@@ -34,29 +32,6 @@ func TestLikeClusters(t *testing.T) {
 	}
 }
 
-// TestLikeClustersWithoutLocality checks equivalent clusters that spread their calls evenly across each other.
-func TestLikeClustersWithoutLocality(t *testing.T) {
-	m, group := fleettest.Clusters(t, clusterclass.MinClassSize+1), fleettest.GroupSpec("shop", 0, 0)
-	for i := range clusterclass.MinClassSize {
-		group.Placements[0].Clusters = append(group.Placements[0].Clusters, fleettest.ClusterRefs(i+1)...)
-	}
-	group.Placements[1].Clusters = group.Placements[0].Clusters
-	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
-	m.MustApply(t, traffictest.ServiceOp(t, func(s *v1.ServiceSpec) {
-		s.Scope, s.TrafficPolicy = "fleet", &v1.TrafficPolicy{Locality: &v1.Locality{Mode: "none"}}
-	}))
-
-	alone, grouped := clusterclass.NewFleet(nil, m.State()), clusterclass.NewFleet(nil, m.State())
-	alone.MinClassSize = math.MaxInt
-	want, got := traffictest.ExpandGraph(traffictest.Must(traffic.GraphOfFleet(t.Context(), alone, traffic.Query{}))), traffictest.ExpandGraph(traffictest.Must(traffic.GraphOfFleet(t.Context(), grouped, traffic.Query{})))
-	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
-		t.Errorf("the graph (-alone +grouped):\n%s", diff)
-	}
-	if got := grouped.FinestDivision().Representatives; len(got) != 1 {
-		t.Errorf("the representatives are %v, want one", got)
-	}
-}
-
 func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 	store, writes := traffictest.RandomFleetWithCopies(t, roll)
 	st := store.State()
@@ -67,26 +42,9 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 			t.Fatalf("%s (-alone +grouped):\n%s", subject, diff)
 		}
 	}
-	check("the graph", func(f *clusterclass.Fleet) any {
-		g := traffictest.Must(traffic.GraphOfFleet(t.Context(), f, traffic.Query{}))
-		clustersByNode := map[string][]string{}
-		for _, node := range g.Nodes {
-			clustersByNode[node.ID] = response.ExpandClusters(node.Clusters, g.ClusterGroups)
-		}
-		return []any{traffictest.ExpandGraph(g), clustersByNode}
-	}, st)
 
 	clusters := slices.Collect(st.List(intent.KindCluster, ""))
 	one := clusters[roll("cluster", len(clusters))]
-	want := traffictest.ExpandGraph(traffictest.Must(traffic.NewGraph(t.Context(), st, traffic.Query{})))
-	for call, way := range want {
-		if call.Cluster != one.Path.ClusterName() && !slices.Contains(traffic.FirstChoice(&way), one.Path.ClusterName()) {
-			delete(want, call)
-		}
-	}
-	if diff := cmp.Diff(want, traffictest.ExpandGraph(traffictest.Must(traffic.NewGraph(t.Context(), st, traffic.Query{Cluster: one.Path}))), cmpopts.EquateEmpty()); diff != "" {
-		t.Fatalf("the graph of %s (-part of the whole +filtered):\n%s", one.Path, diff)
-	}
 
 	var units []intent.Path
 	for o := range st.List(intent.KindService, "") {
@@ -103,7 +61,7 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 		for _, states := range [][]*state.State{{st, without}, {without, st}} {
 			changes := states[0].ChangesTo(states[1], paths)
 			check("the effects of "+string(path), func(f *clusterclass.Fleet) any {
-				c := NewComparison(f, changes, nil)
+				c := newComparison(f, changes, nil)
 				if f.MinClassSize == math.MaxInt { // the reference result must not rely on the selection of clusters either
 					var all clusterclass.Lists
 					all.AddUnits(states[0], c.units)

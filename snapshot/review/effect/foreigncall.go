@@ -19,7 +19,7 @@ func AddForeignCalls(
 	d *diff.Diff,
 	canSee func(cluster intent.Path, intents ...intent.Path) bool,
 ) error {
-	c := NewComparison(clusterclass.NewFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups)
+	c := newComparison(clusterclass.NewFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups)
 	c.isRedacted = true
 	c.fleet.UseOneDivision() // the calls are matched by service, whose app may change
 	for _, s := range []*traffic.Builder{c.before, c.after} {

@@ -14,12 +14,9 @@ import (
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
-	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/internal/clusterclass"
 	"github.com/meshwright/meshwright/snapshot/review/internal/traffictest"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
@@ -27,7 +24,7 @@ import (
 
 // fullComparison returns a comparison of all calls from all clusters.
 func fullComparison(e fleettest.Edit) *comparison {
-	c := NewComparison(clusterclass.NewFleet(nil, e.Old, e.New), nil, nil)
+	c := newComparison(clusterclass.NewFleet(nil, e.Old, e.New), nil, nil)
 	c.changes = e.Changes
 	c.fleet.HasSameKeys = false
 	c.fleet.ChangedRecords = changedRecordsOf(e.Changes)
@@ -124,7 +121,7 @@ func checkPlan(t *testing.T, e fleettest.Edit) {
 		var p response.Preview
 		return expandEffects(traffictest.Must(&p, c.addTo(t.Context(), &p)))
 	}
-	got := effects(NewComparison(clusterclass.NewFleet(nil, e.Old, e.New), e.Changes, nil))
+	got := effects(newComparison(clusterclass.NewFleet(nil, e.Old, e.New), e.Changes, nil))
 	if d := cmp.Diff(effects(fullComparison(e)), got, cmpopts.EquateEmpty()); d != "" {
 		t.Fatalf("%s (-full +plan):\n%s", e.Name, d)
 	}
@@ -146,65 +143,5 @@ func TestPlanOfClientsOnlyCluster(t *testing.T) {
 		op.Object.Metadata.Labels = map[string]string{"has": label}
 		old, next, changes := m.MustChange(t, op)
 		checkPlan(t, fleettest.Edit{Name: label, Old: old, New: next, Changes: changes})
-	}
-}
-
-func TestSkippedClusterKeysAreTheSame(t *testing.T) {
-	check := func(name string, old, next *state.State, changes []state.Change) {
-		if slices.ContainsFunc(changes, clusterclass.MayChangeKeys) {
-			return
-		}
-		f := clusterclass.NewFleet(nil, old, next)
-		for cluster := range old.List(intent.KindCluster, "") {
-			keyIn := func(i int) clusterclass.ClusterKey {
-				record := f.States[i].Get(cluster.Path)
-				return f.ClusterKeyOf(record, f.Classes[i](record))
-			}
-			if keyIn(0) != keyIn(1) {
-				t.Fatalf("%s: the key of %s changes from %#v to %#v", name, cluster.Path, keyIn(0), keyIn(1))
-			}
-		}
-	}
-	for e := range fleettest.RandomEdits(t, 60) {
-		check(e.Name, e.Old, e.New, e.Changes)
-		for group := range e.New.List(intent.KindGroup, "") {
-			spec := fleettest.CopySpec(group.Path, group.GroupSpec())
-			spec.ServiceAccounts = map[string]string{}
-			spec.AppLabels = map[string]map[string]string{}
-			for _, p := range spec.Placements {
-				spec.ServiceAccounts[p.App] = "other-" + p.App
-				spec.AppLabels[p.App] = map[string]string{"other": p.App}
-			}
-			tx := e.New.Begin(fleettest.Epoch)
-			tx.Put(fleettest.PutOp(t, group.Path, spec).Object)
-			check(e.Name+", and then new identities", e.New, tx.Snapshot(), tx.Changes())
-
-			unplaced := *group.GroupSpec()
-			unplaced.Placements = nil
-			tx.Put(&intent.Object{Path: group.Path, Spec: &unplaced})
-			check(e.Name+", and then no placements", e.New, tx.Snapshot(), tx.Changes())
-		}
-	}
-}
-
-func TestClustersOfOneClassHaveTheSamePolicies(t *testing.T) {
-	for _, seed := range seeds.New(5) {
-		store, _ := traffictest.RandomFleetWithCopies(t, fleettest.SeededDice(seed))
-		st := store.State()
-		s := traffic.NewBuilder(st, clusterclass.NewFleet(nil, st))
-		describe := func(configs []resource.Config) (out []string) {
-			for _, c := range configs {
-				out = append(out, c.Name+resource.MustMarshal(c.Spec))
-			}
-			return out
-		}
-		for service := range st.List(intent.KindService, "") {
-			for _, cluster := range st.RecordsOf(topology.ServerClusters(st, service)) {
-				want := describe(generate.SidecarPolicies(plan.SidecarAccess(st, service, cluster)))
-				if d := cmp.Diff(want, describe(s.GeneratedPolicies(service, cluster, false))); d != "" {
-					t.Fatalf("RAPID_SEED=%d: %s on %s (-own +shared):\n%s", seed, service.Path, cluster.Path, d)
-				}
-			}
-		}
 	}
 }

@@ -116,10 +116,11 @@ func (c *comparison) evaluateCallsAtRisk(ctx context.Context) (tooLarge sets.Set
 	}
 
 	tooLarge = addCallsTo(ctx, c.after, c.units, existing)
-	for key, call := range c.after.Calls {
-		fails := slices.ContainsFunc(slices.Collect(maps.Values(call.Ways)), func(way response.Way) bool { return !traffic.Delivers(way) })
-		if fails && isFromMesh(c.after.Nodes[key.From]) {
-			atRisk.Insert(c.after.Nodes[key.To].Name)
+	for _, key := range c.after.Keys() {
+		ways := slices.Collect(maps.Values(c.after.Call(key).Ways))
+		fails := slices.ContainsFunc(ways, func(way response.Way) bool { return !traffic.Delivers(way) })
+		if fails && isFromMesh(c.after.Node(key.From)) {
+			atRisk.Insert(c.after.Node(key.To).Name)
 		}
 	}
 	return tooLarge.Union(addCallsTo(ctx, c.before, c.units, atRisk)), ctx.Err()
@@ -158,11 +159,11 @@ func (c *comparison) lostCalls(tooLarge sets.Set[intent.Path], canRead func(inte
 			})
 		}
 	}
-	matchMovedCalls(c.before, c.after)
+	traffic.MatchMovedCalls(c.before, c.after)
 
 	type edge struct{ from, to string }
 	byEdge := map[edge][]traffic.CallKey{}
-	for _, key := range slices.SortedFunc(maps.Keys(c.after.Calls), traffic.CallKey.Compare) {
+	for _, key := range c.after.Keys() {
 		e := edge{key.From, key.To}
 		byEdge[e] = append(byEdge[e], key)
 	}
@@ -172,8 +173,8 @@ func (c *comparison) lostCalls(tooLarge sets.Set[intent.Path], canRead func(inte
 		caller, outcome string
 	}
 	indexes := map[sentence]int{}
-	for _, key := range slices.SortedFunc(maps.Keys(c.before.Calls), traffic.CallKey.Compare) {
-		call := c.before.Calls[key]
+	for _, key := range c.before.Keys() {
+		call := c.before.Call(key)
 		for _, cluster := range sorted.Keys(call.Ways) {
 			way := call.Ways[cluster]
 			if cluster == "" || !traffic.Delivers(way) || tooLarge.Has(call.Intent) {
@@ -207,7 +208,7 @@ func (c *comparison) successorsOf(key traffic.CallKey, candidates []traffic.Call
 			return true
 		}
 		if k.From == string(response.NodeOutside) {
-			return c.after.Calls[k].Intent != c.before.Calls[key].Intent
+			return c.after.Call(k).Intent != c.before.Call(key).Intent
 		}
 		_, wasListed := waysOf(c.before, k)[cluster]
 		return wasListed
@@ -222,7 +223,7 @@ func (c *comparison) lostCall(
 	cluster string,
 	canRead func(intent.Path) bool,
 ) (lost LostCall, isLost bool) {
-	from := c.before.Nodes[key.From]
+	from := c.before.Node(key.From)
 	next := c.after.State
 	record := next.Get(intent.ParseClusterName(cluster))
 	if record == nil {
@@ -230,7 +231,7 @@ func (c *comparison) lostCall(
 	}
 
 	if from.Kind == response.NodeOutside && len(successors) == 0 {
-		service := next.Get(c.before.Calls[key].Intent)
+		service := next.Get(c.before.Call(key).Intent)
 		isExposed := service != nil && service.ServiceSpec().IsExposed()
 		if !isExposed || !topology.IsAppOnCluster(next, service.Path.Group(), service.ServiceSpec().App, record) {
 			return LostCall{}, false
@@ -248,7 +249,7 @@ func (c *comparison) lostCall(
 		return LostCall{}, false
 	}
 
-	call := c.after.Calls[successors[0]]
+	call := c.after.Call(successors[0])
 	way := call.Ways[cluster]
 	unit := next.Get(call.Intent)
 	reasons := way.Problems

@@ -230,7 +230,8 @@ func (v clusterView) validTokens() (rules []*security.JWTRule) {
 func allowsMore(before, after response.Access) bool {
 	setsOf := func(permissions []response.Permission) (all []intent.CallSet) {
 		for i := range permissions {
-			all = append(all, admit.CallSetOf(&permissions[i]))
+			p := &permissions[i]
+			all = append(all, intent.CallSet{Methods: p.Methods, Paths: p.Paths, Users: p.Users, When: p.When})
 		}
 		return all
 	}

@@ -2,6 +2,8 @@ package traffic
 
 import (
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -24,23 +26,58 @@ const MaxWork = 1_000_000
 type Builder struct {
 	*clusterclass.Fleet
 	*applied.Finder
-	Nodes map[string]response.TrafficNode
-	Calls map[CallKey]*CallWays
-	Work  int
+	Work int // see [MaxWork]
+
+	nodes map[string]response.TrafficNode
+	calls map[CallKey]*CallWays
 
 	collectClient clientCollector
 
 	verdicts   map[verdictKey]admit.Verdict
 	exposed    map[intent.Path][]intent.Path // by service, see [ServiceCalls.exposedServers]
-	GroupPlans map[GroupOnCluster]*plan.Unit
+	groupPlans map[groupOnCluster]*plan.Unit
 	conflicts  map[intent.Path][]topology.Conflict // by unit
 }
 
-// A GroupOnCluster identifies the plan of a group for one cluster.
-type GroupOnCluster struct{ Group, Cluster intent.Path }
+// A groupOnCluster identifies the plan of a group for one cluster.
+type groupOnCluster struct{ group, cluster intent.Path }
 
 // A clientCollector adds the calls that a declared client makes to the ports of a service.
 type clientCollector func(c *ServiceCalls, client *intent.Object, ports []v1.ServicePort)
+
+// NewBuilder returns a builder for st, which must be one of the States of f.
+func NewBuilder(st *state.State, f *clusterclass.Fleet) *Builder {
+	return &Builder{
+		collectClient: (*ServiceCalls).addClient,
+
+		Fleet:      f,
+		Finder:     applied.NewFinder(st, f.CanSee),
+		nodes:      map[string]response.TrafficNode{},
+		calls:      map[CallKey]*CallWays{},
+		verdicts:   map[verdictKey]admit.Verdict{},
+		exposed:    map[intent.Path][]intent.Path{},
+		groupPlans: map[groupOnCluster]*plan.Unit{},
+		conflicts:  map[intent.Path][]topology.Conflict{},
+	}
+}
+
+// Node returns the node with an ID from a [CallKey], or the zero node.
+func (s *Builder) Node(id string) response.TrafficNode { return s.nodes[id] }
+
+// Call returns a collected call, or nil.
+func (s *Builder) Call(key CallKey) *CallWays { return s.calls[key] }
+
+// Keys returns the keys of the collected calls, in the order of [CallKey.Compare].
+func (s *Builder) Keys() []CallKey { return slices.SortedFunc(maps.Keys(s.calls), CallKey.Compare) }
+
+// GroupPlan returns the plan of a group for a cluster.
+func (s *Builder) GroupPlan(group, cluster *intent.Object) *plan.Unit {
+	key := groupOnCluster{group.Path, cluster.Path}
+	if s.groupPlans[key] == nil {
+		s.groupPlans[key] = plan.Build(s.State, group, cluster)
+	}
+	return s.groupPlans[key]
+}
 
 // ConflictsOf returns the conflicts of a unit, which need not exist.
 func (s *Builder) ConflictsOf(unit intent.Path) []topology.Conflict {
@@ -59,7 +96,7 @@ func IsUndeclared(n *response.TrafficNode) bool {
 // AppNode returns the id of an app's node.
 func (s *Builder) AppNode(group intent.Path, app string) string {
 	id := string(group) + "/apps/" + app
-	s.Nodes[id] = response.TrafficNode{ID: id, Kind: response.NodeApp, Name: app, Group: group}
+	s.nodes[id] = response.TrafficNode{ID: id, Kind: response.NodeApp, Name: app, Group: group}
 	return id
 }
 
@@ -69,18 +106,18 @@ func (s *Builder) otherNode(kind response.NodeKind, name string) string {
 	if kind == response.NodeHost {
 		id = "hosts/" + name
 	}
-	s.Nodes[id] = response.TrafficNode{ID: id, Kind: kind, Name: name}
+	s.nodes[id] = response.TrafficNode{ID: id, Kind: kind, Name: name}
 	return id
 }
 
 // add records the way of a call from cluster, which is "" if the caller doesn't run on a cluster. If several
 // intents declare the call, the first one that makes it possible wins.
 func (s *Builder) add(key CallKey, of intent.Path, protocol v1.Protocol, cluster intent.Path, way response.Way) {
-	call := s.Calls[key]
+	call := s.calls[key]
 	if call == nil {
 		unit := s.State.Get(of)
 		call = &CallWays{Intent: of, Unit: unit, Division: s.DivisionOf(unit), protocol: protocol, Ways: map[string]response.Way{}}
-		s.Calls[key] = call
+		s.calls[key] = call
 	}
 	if known, exists := call.Ways[cluster.ClusterName()]; !exists || (!known.Possible && way.Possible) {
 		call.Ways[cluster.ClusterName()] = way
@@ -166,20 +203,4 @@ func (c *ServiceCalls) CallersOf(o *intent.Object) (out []Caller) {
 		out = append(out, Caller{plan.Caller{Client: o.Path, Namespace: namespace, Labels: labels}, client.ServiceAccount})
 	}
 	return out
-}
-
-// NewBuilder returns a builder for st, which must be one of the States of f.
-func NewBuilder(st *state.State, f *clusterclass.Fleet) *Builder {
-	return &Builder{
-		collectClient: (*ServiceCalls).AddClient,
-
-		Fleet:      f,
-		Finder:     applied.NewFinder(st, f.CanSee),
-		Nodes:      map[string]response.TrafficNode{},
-		Calls:      map[CallKey]*CallWays{},
-		verdicts:   map[verdictKey]admit.Verdict{},
-		exposed:    map[intent.Path][]intent.Path{},
-		GroupPlans: map[GroupOnCluster]*plan.Unit{},
-		conflicts:  map[intent.Path][]topology.Conflict{},
-	}
 }

@@ -56,9 +56,9 @@ func (c *ServiceCalls) hasRemoteCallers(server intent.Path) bool {
 // IsStillAdmitted reports whether a change removes a client's calls from cluster while the service continues to
 // admit the identity that those calls used.
 func IsStillAdmitted(key CallKey, cluster intent.Path, before, after *Builder) bool {
-	call := before.Calls[key]
+	call := before.calls[key]
 	service := after.State.Get(call.Intent)
-	isFromClient := before.Nodes[key.From].Kind == response.NodeApp && key.Identity != ""
+	isFromClient := before.nodes[key.From].Kind == response.NodeApp && key.Identity != ""
 	if !isFromClient || before.State.Get(cluster) == nil || service == nil {
 		return false
 	}

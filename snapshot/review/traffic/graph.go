@@ -18,13 +18,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
-// Graph returns the collected calls that q selects.
-func (s *Builder) Graph(q *Query) *response.Traffic {
+// graph returns the collected calls that q selects.
+func (s *Builder) graph(q *Query) *response.Traffic {
 	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
 	groups := clusterclass.NewNames(s.Fleet, nil)
 	clustersOf := map[string]map[clusterclass.Ref]bool{} // the classes of each node's clusters, by node ID
-	for _, key := range slices.SortedFunc(maps.Keys(s.Calls), CallKey.Compare) {
-		call := s.Calls[key]
+	for _, key := range s.Keys() {
+		call := s.calls[key]
 		callers := s.selectCallers(q, key)
 		if len(callers) == 0 {
 			continue
@@ -51,7 +51,7 @@ func (s *Builder) Graph(q *Query) *response.Traffic {
 	}
 
 	for _, id := range sorted.Keys(clustersOf) {
-		node := s.Nodes[id]
+		node := s.nodes[id]
 		if node.Kind == response.NodeApp && len(clustersOf[id]) > 0 {
 			node.Clusters = groups.OfClasses(slices.Collect(maps.Keys(clustersOf[id])))
 		}
@@ -63,9 +63,9 @@ func (s *Builder) Graph(q *Query) *response.Traffic {
 
 // selectCallers returns the sorted calling clusters whose ways belong in the graph.
 func (s *Builder) selectCallers(q *Query, key CallKey) []string {
-	call := s.Calls[key]
-	from := s.Nodes[key.From]
-	isWithinPath := call.Intent.IsWithin(q.Path) || isNodeWithin(from, q.Path) || isNodeWithin(s.Nodes[key.To], q.Path)
+	call := s.calls[key]
+	from := s.nodes[key.From]
+	isWithinPath := call.Intent.IsWithin(q.Path) || isNodeWithin(from, q.Path) || isNodeWithin(s.nodes[key.To], q.Path)
 	if q.Path != "" && !isWithinPath {
 		return nil
 	}
@@ -164,7 +164,7 @@ func (q *Query) serversOf(way *response.Way) []string {
 
 // NewGraph returns who may call whom.
 func NewGraph(ctx context.Context, st *state.State, q Query) (*response.Traffic, error) {
-	return GraphOfFleet(ctx, q.newFleet(st), q)
+	return graphOfFleet(ctx, q.newFleet(st), q)
 }
 
 // newFleet returns a fleet whose States are st and its distinct alternatives.
@@ -173,17 +173,17 @@ func (q *Query) newFleet(st *state.State) *clusterclass.Fleet {
 	return clusterclass.NewFleet(q.CanSee, append([]*state.State{st}, others...)...)
 }
 
-// GraphOfFleet is like [NewGraph] for the States of f.
-func GraphOfFleet(ctx context.Context, f *clusterclass.Fleet, q Query) (*response.Traffic, error) {
-	s, err := CollectCalls(ctx, f, &q, (*ServiceCalls).AddClient)
+// graphOfFleet is like [NewGraph] for the States of f.
+func graphOfFleet(ctx context.Context, f *clusterclass.Fleet, q Query) (*response.Traffic, error) {
+	s, err := collectCalls(ctx, f, &q, (*ServiceCalls).addClient)
 	if err != nil {
 		return nil, err
 	}
-	return s.Graph(&q), nil
+	return s.graph(&q), nil
 }
 
-// CollectCalls collects the calls that q may select, in all of f's States.
-func CollectCalls(ctx context.Context, f *clusterclass.Fleet, q *Query, collectClient clientCollector) (*Builder, error) {
+// collectCalls collects the calls that q may select, in all of f's States.
+func collectCalls(ctx context.Context, f *clusterclass.Fleet, q *Query, collectClient clientCollector) (*Builder, error) {
 	var units []intent.Path
 	var clusters clusterclass.Lists
 	for _, st := range f.States {
@@ -202,8 +202,8 @@ func CollectCalls(ctx context.Context, f *clusterclass.Fleet, q *Query, collectC
 	for _, st := range f.States {
 		other := NewBuilder(st, f)
 		other.collectClient = collectClient
-		other.Nodes = s.Nodes
-		other.Calls = s.Calls // a way that is already possible is kept
+		other.nodes = s.nodes
+		other.calls = s.calls // a way that is already possible is kept
 		if err := other.AddUnits(ctx, units); err != nil {
 			return nil, err
 		}

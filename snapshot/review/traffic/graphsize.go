@@ -24,20 +24,20 @@ type arrow struct{ from, to string }
 // MeasureGraph returns the size of the graph that [NewGraph] would return. It evaluates a call only if the result
 // determines whether the graph contains the call.
 func MeasureGraph(ctx context.Context, st *state.State, q Query) (*response.GraphSize, error) {
-	s, err := CollectCalls(ctx, q.newFleet(st), &q, q.addClientArrow)
+	s, err := collectCalls(ctx, q.newFleet(st), &q, q.addClientArrow)
 	if err != nil {
 		return nil, err
 	}
 
 	arrows := sets.New[arrow]()
-	for key := range s.Calls {
+	for key := range s.calls {
 		if len(s.selectCallers(&q, key)) > 0 {
 			arrows.Insert(arrow{key.From, key.To})
 		}
 	}
 	byGroup := map[intent.Path][]arrow{}
 	for a := range arrows {
-		for _, group := range slices.Compact([]intent.Path{s.Nodes[a.from].Group, s.Nodes[a.to].Group}) {
+		for _, group := range slices.Compact([]intent.Path{s.nodes[a.from].Group, s.nodes[a.to].Group}) {
 			if group != "" && group != q.Path && group.IsWithin(q.Path) {
 				byGroup[group] = append(byGroup[group], a)
 			}
@@ -77,7 +77,7 @@ func (q *Query) addClientArrow(c *ServiceCalls, client *intent.Object, ports []v
 			}
 		}
 	case q.Cluster == "" || sorted.Contains(c.Servers, q.Cluster): // the routes determine whether the cluster serves the calls
-		c.AddClient(client, ports)
+		c.addClient(client, ports)
 	}
 }
 

@@ -97,5 +97,5 @@ func TestMeasuringPlansNoRoutes(t *testing.T) {
 			t.Errorf("routes were planned for %s", client.Path)
 		}
 	}
-	traffictest.Must(CollectCalls(t.Context(), q.newFleet(fleettest.Fleet(t, 2).State()), &q, collect))
+	traffictest.Must(collectCalls(t.Context(), q.newFleet(fleettest.Fleet(t, 2).State()), &q, collect))
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
-// AddClient adds the calls that a declared client makes to ports.
-func (c *ServiceCalls) AddClient(client *intent.Object, ports []v1.ServicePort) {
+// addClient adds the calls that a declared client makes to ports.
+func (c *ServiceCalls) addClient(client *intent.Object, ports []v1.ServicePort) {
 	if client.ClientSpec().IngressGateway {
 		c.addGatewayClient(client, ports)
 		return
@@ -71,7 +71,7 @@ func (c *ServiceCalls) addGatewayClient(client *intent.Object, ports []v1.Servic
 				way := c.newWay(r, routes, port, cluster, from.IdentityOn(c.State, cluster), from.Caller)
 				c.add(key, c.Service.Path, port.Protocol, cluster, way)
 			}
-			c.Calls[key].Caller.Client = client.Path
+			c.calls[key].Caller.Client = client.Path
 		}
 	}
 }
@@ -93,11 +93,11 @@ func (c *ServiceCalls) addCaller(node string, from Caller, cluster intent.Path, 
 			Port:     port.Port,
 		}
 		c.add(key, c.Service.Path, port.Protocol, cluster, c.WayOf(from, cluster, port))
-		c.Calls[key].Caller = from
+		c.calls[key].Caller = from
 		if host, way, hasNames := c.WayByName(from, cluster, port); hasNames && (from.Client != "" || MayBePossible(&way)) {
 			key.Host = host
 			c.add(key, c.Service.Path, port.Protocol, cluster, way)
-			c.Calls[key].Caller = from
+			c.calls[key].Caller = from
 		}
 	}
 }

@@ -193,11 +193,7 @@ func hidingGroup(s *traffic.Builder, cluster *intent.Object, namespace, hostName
 	if group == nil {
 		return ""
 	}
-	key := traffic.GroupOnCluster{Group: group.Path, Cluster: cluster.Path}
-	if s.GroupPlans[key] == nil {
-		s.GroupPlans[key] = plan.Build(s.State, group, cluster)
-	}
-	planned := s.GroupPlans[key].Group
+	planned := s.GroupPlan(group, cluster).Group
 	if planned == nil || planned.SidecarScope == nil {
 		return ""
 	}

@@ -2,7 +2,6 @@ package why
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -123,8 +122,8 @@ func (o *outsiders) addCalls(services []*intent.Object) {
 
 	keepsAllowPolicy := slices.ContainsFunc(services, func(o *intent.Object) bool { return applied.IsFilteredBesideKeptAllow(b.State, o) })
 	groups := clusterclass.NewNames(b.Fleet, nil)
-	for _, key := range slices.SortedFunc(maps.Keys(b.Calls), traffic.CallKey.Compare) {
-		from, call := b.Nodes[key.From], b.Calls[key]
+	for _, key := range b.Keys() {
+		from, call := b.Node(key.From), b.Call(key)
 		callers := fmt.Sprintf("%s at %s:%d%s", from.Title(), key.Host, key.Port, key.Paths)
 		for _, cluster := range sorted.Keys(call.Ways) {
 			if way := call.Ways[cluster]; traffic.MayBePossible(&way) {

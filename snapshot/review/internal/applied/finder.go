@@ -12,10 +12,8 @@ type Finder struct {
 	State  *state.State
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
 
-	MinIndexedPolicies int // tests vary it to compare the results with and without an index
-
 	raw           map[rawKey][]resource.Config
-	Policies      map[PodsKey][]admit.Object
+	policies      map[PodsKey][]admit.Object
 	policyIndexes map[PodsKey]*policyIndex
 	generated     map[*intent.Object]servicePolicies
 	networks      map[PodsKey]admit.Network
@@ -24,13 +22,12 @@ type Finder struct {
 // NewFinder returns a finder that hides the names of the raw objects for which canSee is false.
 func NewFinder(st *state.State, canSee func(intent.Path, ...intent.Path) bool) *Finder {
 	return &Finder{
-		State:              st,
-		CanSee:             canSee,
-		MinIndexedPolicies: minIndexedPolicies,
-		raw:                map[rawKey][]resource.Config{},
-		Policies:           map[PodsKey][]admit.Object{},
-		policyIndexes:      map[PodsKey]*policyIndex{},
-		generated:          map[*intent.Object]servicePolicies{},
-		networks:           map[PodsKey]admit.Network{},
+		State:         st,
+		CanSee:        canSee,
+		raw:           map[rawKey][]resource.Config{},
+		policies:      map[PodsKey][]admit.Object{},
+		policyIndexes: map[PodsKey]*policyIndex{},
+		generated:     map[*intent.Object]servicePolicies{},
+		networks:      map[PodsKey]admit.Network{},
 	}
 }

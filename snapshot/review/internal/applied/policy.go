@@ -20,8 +20,8 @@ import (
 // PolicyTypes are the object types that control who may call.
 var PolicyTypes = []resource.TypeID{resource.PeerAuthentication, resource.RequestAuthentication, resource.AuthorizationPolicy}
 
-// GeneratedPolicies returns the policies that service generates for the enforcing proxy on cluster.
-func (s *Finder) GeneratedPolicies(service, cluster *intent.Object, bypassesWaypoint bool) []resource.Config {
+// generatedPolicies returns the policies that service generates for the enforcing proxy on cluster.
+func (s *Finder) generatedPolicies(service, cluster *intent.Object, bypassesWaypoint bool) []resource.Config {
 	if bypassesWaypoint {
 		return generate.SidecarPolicies(plan.ZtunnelAccess(s.State, service, cluster))
 	}
@@ -42,7 +42,7 @@ func (s *Finder) GeneratedPolicies(service, cluster *intent.Object, bypassesWayp
 func (s *Finder) PoliciesOf(p Pods) []admit.Object {
 	key := p.Key()
 	record := s.State.Get(p.Cluster)
-	if known, ok := s.Policies[key]; ok {
+	if known, ok := s.policies[key]; ok {
 		return known
 	}
 
@@ -54,7 +54,7 @@ func (s *Finder) PoliciesOf(p Pods) []admit.Object {
 			continue
 		}
 		isAmbient = isAmbient || plan.ServedPlane(s.State, service, record).HasZtunnel()
-		configs := s.GeneratedPolicies(service, record, p.BypassesWaypoint)
+		configs := s.generatedPolicies(service, record, p.BypassesWaypoint)
 		for i := range configs {
 			out = append(out, admit.Object{Config: &configs[i]})
 		}
@@ -77,7 +77,7 @@ func (s *Finder) PoliciesOf(p Pods) []admit.Object {
 		out = append(out, o)
 	}
 	out = append(out, ClosingPolicies(s.State, p.Namespace, record)...) // last, because any other policy explains more
-	s.Policies[key] = out
+	s.policies[key] = out
 	return out
 }
 

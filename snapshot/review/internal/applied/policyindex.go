@@ -11,8 +11,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 )
 
-// minIndexedPolicies is the number of policies from which pods have a [policyIndex].
-const minIndexedPolicies = 16
+// minIndexedPolicies is the number of policies from which pods have a [policyIndex]. Tests vary it.
+var minIndexedPolicies = 16
 
 // A policyIndex finds the policies that matter to one caller, among those of a service with many clients. It holds
 // positions in the result of [Finder.PoliciesOf].
@@ -65,7 +65,7 @@ func listedPrincipals(policy *security.AuthorizationPolicy) (principals []string
 // PoliciesFor is like [Finder.PoliciesOf], but may omit policies that can't affect the calls of id.
 func (s *Finder) PoliciesFor(p Pods, id admit.Identity) []admit.Object {
 	all := s.PoliciesOf(p)
-	if len(all) < s.MinIndexedPolicies {
+	if len(all) < minIndexedPolicies {
 		return all
 	}
 	key := p.Key()

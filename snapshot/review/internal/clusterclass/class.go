@@ -29,7 +29,7 @@ import (
 // together, and would make the write conflict with most other writes.
 type classifier struct {
 	States  []*state.State   // one, or two to compare
-	Classes []plan.ClassFunc // one per State
+	classes []plan.ClassFunc // one per State
 	CanSee  func(cluster intent.Path, intents ...intent.Path) bool
 
 	HasSameKeys    bool                    // both States have the same clusters, and select them in the same way
@@ -49,21 +49,21 @@ type classifier struct {
 
 // A classKey is equal for equivalent clusters.
 type classKey struct {
-	before, after           ClusterKey // after is zero unless there are two States, whose keys may differ
+	before, after           clusterKey // after is zero unless there are two States, whose keys may differ
 	isVisible, isAllVisible bool       // to the reader
 	keepsDomain             bool
 	changedFields           string // of the record
 }
 
-// ClusterKey holds the fields that affect a cluster's traffic. It is zero for a cluster that is not in the
+// clusterKey holds the fields that affect a cluster's traffic. It is zero for a cluster that is not in the
 // State.
-type ClusterKey struct {
+type clusterKey struct {
 	class                     plan.ClusterClass
 	region, zone, trustDomain string
 	addresses, scopes         string
 }
 
-// MayChangeKeys reports whether c may give a cluster another [ClusterKey].
+// MayChangeKeys reports whether c may give a cluster another [clusterKey].
 func MayChangeKeys(c state.Change) bool {
 	if c.Path.Kind() != intent.KindGroup || c.Effect() != intent.Updated {
 		return c.Path.Service() == ""
@@ -97,7 +97,7 @@ func newClassifier(canSee func(intent.Path, ...intent.Path) bool, states []*stat
 		scopeKeys: map[string]bool{},
 	}
 	for _, st := range states {
-		l.Classes = append(l.Classes, plan.ClusterClasses(st.Untracked()))
+		l.classes = append(l.classes, plan.ClusterClasses(st.Untracked()))
 	}
 	return l
 }
@@ -134,21 +134,21 @@ func (l *classifier) classOf(cluster intent.Path) int {
 }
 
 // keyInState returns the key and the trust domain of cluster in l.States[i].
-func (l *classifier) keyInState(i int, cluster intent.Path) (key ClusterKey, trustDomain string) {
+func (l *classifier) keyInState(i int, cluster intent.Path) (key clusterKey, trustDomain string) {
 	record := l.States[i].Get(cluster)
 	if record == nil {
-		return ClusterKey{}, ""
+		return clusterKey{}, ""
 	}
-	return l.ClusterKeyOf(record, l.Classes[i](record)), record.ClusterSpec().TrustDomain
+	return l.clusterKeyOf(record, l.classes[i](record)), record.ClusterSpec().TrustDomain
 }
 
-// ClusterKeyOf returns the key for a cluster record. The key omits values that merely identify the cluster: a
+// clusterKeyOf returns the key for a cluster record. The key omits values that merely identify the cluster: a
 // unique zone, a unique trust domain, and the gateway addresses.
-func (l *classifier) ClusterKeyOf(record *intent.Object, class plan.ClusterClass) ClusterKey {
+func (l *classifier) clusterKeyOf(record *intent.Object, class plan.ClusterClass) clusterKey {
 	const own = "*"
 	l.findOwners()
 	spec := record.ClusterSpec()
-	p := ClusterKey{class: class, region: spec.Region, zone: spec.Zone, trustDomain: spec.TrustDomain}
+	p := clusterKey{class: class, region: spec.Region, zone: spec.Zone, trustDomain: spec.TrustDomain}
 	if spec.Zone != "" && l.zones[zoneKey{spec.Region, spec.Zone}] != "" {
 		p.zone = own
 	}

@@ -15,7 +15,7 @@ type Division struct {
 	ID        int // unique in the fleet
 	relevance relevance
 
-	Representatives []intent.Path // sorted by path
+	representatives []intent.Path // sorted by path
 	Members         map[string][]intent.Path
 	Representative  map[string]string // maps a cluster's name to its representative's name, the key in Members
 	standIns        map[int][]intent.Path
@@ -33,13 +33,13 @@ func newDivision(f *Fleet, r relevance) *Division {
 	}
 	for _, class := range d.Divide(f.chosen) {
 		first := class[0].ClusterName()
-		d.Representatives = append(d.Representatives, class[0])
+		d.representatives = append(d.representatives, class[0])
 		d.Members[first] = class
 		for _, cluster := range class {
 			d.Representative[cluster.ClusterName()] = first
 		}
 	}
-	slices.Sort(d.Representatives)
+	slices.Sort(d.representatives)
 	return d
 }
 
@@ -83,7 +83,7 @@ func (d *Division) Divide(clusters []intent.Path) (classes [][]intent.Path) {
 // Among filters the given list of clusters, and returns only the representatives: the clusters that are evaluated
 // on behalf of their classes. The list must be sorted by path.
 func (d *Division) Among(clusters []intent.Path) []intent.Path {
-	return slices.Clone(state.CommonClusters(d.Representatives, clusters))
+	return slices.Clone(state.CommonClusters(d.representatives, clusters))
 }
 
 // AmongCallers is like [Division.Among], but also omits the clusters whose calls to service need no evaluation.

@@ -58,7 +58,7 @@ func (f *Fleet) Choose(units, clusters []intent.Path) {
 			}
 		}
 	}
-	if len(f.CoarsestDivision().Representatives) == len(clusters) { // no division can save work
+	if len(f.CoarsestDivision().representatives) == len(clusters) { // no division can save work
 		return
 	}
 

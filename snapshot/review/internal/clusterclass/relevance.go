@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A relevance says which of the optional parts of a [ClusterKey] some calls depend on. If all calls were divided by
+// A relevance says which of the optional parts of a [clusterKey] some calls depend on. If all calls were divided by
 // the whole key, one service with a label scope would multiply the work for all other services.
 type relevance struct {
 	hasLocality  bool   // the region and the zone
@@ -76,7 +76,7 @@ func mayCrossClusters(st *state.State, service *intent.Object, scope v1.Scope) b
 }
 
 // narrow returns key without the parts that are not relevant.
-func (r relevance) narrow(key ClusterKey) ClusterKey {
+func (r relevance) narrow(key clusterKey) clusterKey {
 	if !r.hasLocality {
 		key.region = ""
 		key.zone = ""

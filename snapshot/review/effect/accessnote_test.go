@@ -1,4 +1,4 @@
-package why
+package effect_test
 
 import (
 	"slices"
@@ -13,12 +13,12 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/effect"
 	"github.com/meshwright/meshwright/snapshot/review/internal/clusterclass"
 	"github.com/meshwright/meshwright/snapshot/review/internal/traffictest"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
+	"github.com/meshwright/meshwright/snapshot/review/why"
 	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
@@ -26,7 +26,7 @@ import (
 func expectAccessNotes(t *testing.T, m *fleettest.MemoryStore, want []string, ops ...intent.Op) {
 	t.Helper()
 	old, next, changes := m.MustChange(t, ops...)
-	if diff := cmp.Diff(want, effect.NewComparison(clusterclass.NewFleet(nil, old, next), changes, nil).AccessNotes()); diff != "" {
+	if diff := cmp.Diff(want, effect.AccessNotes(old, next, changes)); diff != "" {
 		t.Errorf("notes (-want +got):\n%s", diff)
 	}
 }
@@ -34,8 +34,19 @@ func expectAccessNotes(t *testing.T, m *fleettest.MemoryStore, want []string, op
 // explainGet returns the outcome of an app's GET request to the first service.
 func explainGet(t *testing.T, st *state.State, app, path string) response.Outcome {
 	t.Helper()
-	q := Question{Client: app, Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(0), Method: "GET", Path: path}
-	e, err := Explain(t.Context(), callQueryOf(st, nil), q)
+	q := why.Question{Client: app, Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(0), Method: "GET", Path: path}
+	e, err := why.Explain(t.Context(), why.QueryContext{
+		State:          st,
+		CanSee:         func(intent.Path, ...intent.Path) bool { return true },
+		ExplainUnknown: func(intent.Path, intent.Revision) string { return "" },
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]why.Confirmation {
+			confirmed := map[intent.Path]why.Confirmation{}
+			for _, cluster := range clusters {
+				confirmed[cluster] = why.Confirmation{Revision: st.Revision()}
+			}
+			return confirmed
+		},
+	}, q)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -326,7 +337,7 @@ func TestGroupClientCalls(t *testing.T) {
 	old, next, changes := m.MustChange(t, fleettest.PutOp(t, fleettest.GroupPath(0), &group))
 
 	const want = "p/g0/client on c0 can now call svc0.shop.mesh.internal:8080: GET /export is allowed; goes to its own cluster; uses mutual TLS"
-	if got := previewOf(t, old, next, changes).Traffic; len(got) != 1 || got[0].Text != want {
+	if got := effect.EffectsOf(t, old, next, changes).Traffic; len(got) != 1 || got[0].Text != want {
 		t.Errorf("the plan has %+v, want %s", got, want)
 	}
 	for path, want := range map[string]response.Cause{"/export": response.CauseClient, "/items": response.CauseNoMatchingRule} {
@@ -368,13 +379,4 @@ func TestGatewayPortNote(t *testing.T) {
 	const gateways = "the ingress gateways that expose site.shop.mesh.internal "
 	expectAccessNotes(t, m, []string{gateways + "can call all ports of its pods: to restrict them to the listed ports, specify targetPort for each port"}, site(nil)...)
 	expectAccessNotes(t, m, []string{gateways + "can no longer call the unlisted ports of its pods"}, site(8080)...)
-}
-
-func previewOf(t testing.TB, old, next *state.State, changes []state.Change) *response.Preview {
-	t.Helper()
-	var p response.Preview
-	if err := effect.AddEffects(t.Context(), &p, diff.New(old, next, changes), nil); err != nil {
-		t.Fatal(err)
-	}
-	return &p
 }

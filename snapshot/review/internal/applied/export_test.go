@@ -1,0 +1,3 @@
+package applied
+
+var MinIndexedPolicies = &minIndexedPolicies
