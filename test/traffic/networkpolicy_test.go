@@ -82,8 +82,8 @@ spec:
 		if err := json.Unmarshal([]byte(out), &answer); err != nil {
 			t.Fatalf("%v in %s", err, out)
 		}
-		if answer.Pending == nil || answer.Pending.Verdict != want { // no installer has acknowledged the bundle
-			t.Errorf("port %s: want the pending verdict %s, got:\n%s", port, want, out)
+		if answer.Verdict != want {
+			t.Errorf("port %s: want the verdict %s, got:\n%s", port, want, out)
 		}
 	}
 }
