@@ -96,39 +96,46 @@ func TestGain(t *testing.T) {
 		"one segment becomes many":       {list{allow(paths("'/items/{*}'"))}, list{allow(paths("'/items/{**}'"))}, "GET /items/" + plain, "nothing"},
 		"a template becomes a prefix":    {list{allow(paths("'/items/{**}'"))}, list{allow(paths("'/items/*'"))}, "GET /items/[" + plain, "nothing"},
 		"two templates cross": {
-			list{allow(paths("'/{*}/edit'")), deny(paths("'/users/{**}'"))}, list{allow(paths("'/{*}/edit'"))},
+			list{allow(paths("'/{*}/edit'")), deny(paths("'/users/{**}'"))},
+			list{allow(paths("'/{*}/edit'"))},
 			"GET /users/edit" + plain, "nothing",
 		},
 		"two rules cover a third": {
 			list{allow("{from: [{source: {ipBlocks: [10.0.0.0/9]}}]}, {from: [{source: {ipBlocks: [10.128.0.0/9]}}]}")},
-			list{allow("{from: [{source: {ipBlocks: [10.0.0.0/8]}}]}")}, "nothing", "nothing",
+			list{allow("{from: [{source: {ipBlocks: [10.0.0.0/8]}}]}")},
+			"nothing", "nothing",
 		},
 		"a token has two groups": {
-			list{allow(groups("values: [staff]")), deny(groups("values: [interns]"))}, list{allow(groups("values: [staff]"))},
+			list{allow(groups("values: [staff]")), deny(groups("values: [interns]"))},
+			list{allow(groups("values: [staff]"))},
 			"GET /" + plain + ", request.auth.claims[groups]=interns,staff, request.auth.principal=x/x", "nothing",
 		},
 		"an authorizer stays":  {list{authorizer, allow(web)}, list{authorizer, allow(namespace)}, "perhaps GET / to port 8080 from x/ns/shop/sa/x", "nothing"},
 		"an authorizer goes":   {list{authorizer}, nil, "perhaps GET /" + plain, "nothing"},
 		"a policy is doubtful": {list{"AuthorizationPolicy? {rules: [" + web + "]}"}, nil, "perhaps GET /" + plain, "nothing"},
 		"a method in lower case": {
-			list{allow("{to: [{operation: {methods: [get]}}]}")}, list{allow("{to: [{operation: {methods: [GET]}}]}")},
+			list{allow("{to: [{operation: {methods: [get]}}]}")},
+			list{allow("{to: [{operation: {methods: [GET]}}]}")},
 			"perhaps GET /" + plain, "nothing",
 		},
 		"another issuer":      {nil, list{"RequestAuthentication {jwtRules: [{issuer: a}]}"}, "perhaps nothing", "perhaps nothing"},
 		"a doubtful TLS mode": {list{"PeerAuthentication? {mtls: {mode: STRICT}}"}, list{strict}, "perhaps nothing", "perhaps nothing"},
 		"a NetworkPolicy needs fewer labels": {
-			list{network("{from: [{podSelector: {matchLabels: {app: web, tier: a}}}]}")}, list{network("{from: [{podSelector: {matchLabels: {app: web}}}]}")},
+			list{network("{from: [{podSelector: {matchLabels: {app: web, tier: a}}}]}")},
+			list{network("{from: [{podSelector: {matchLabels: {app: web}}}]}")},
 			"GET /" + plain + ", source.namespace.labels/kubernetes.io/metadata.name=shop, source.pod.labels/app=web", "nothing",
 		},
 		"a NetworkPolicy has more ports": {
-			list{network("{ports: [{port: 80, endPort: 90}]}")}, list{network("{ports: [{port: 80, endPort: 91}]}")},
+			list{network("{ports: [{port: 80, endPort: 90}]}")},
+			list{network("{ports: [{port: 80, endPort: 91}]}")},
 			"GET / to port 91 without mutual TLS", "nothing",
 		},
 		"a NetworkPolicy admits UDP": {
 			list{network("{ports: [{protocol: TCP}]}")}, list{network("{}")}, "GET /" + plain + ", connection.protocol=UDP", "nothing",
 		},
 		"a NetworkPolicy names a port": {
-			list{network("{ports: [{port: http}]}")}, list{network("{ports: [{port: 8080}]}")},
+			list{network("{ports: [{port: http}]}")},
+			list{network("{ports: [{port: 8080}]}")},
 			"perhaps GET /" + plain, "perhaps GET / to port 8081 without mutual TLS",
 		},
 	} {
