@@ -89,8 +89,11 @@ func TestAdmitAgreesWithEnvoy(t *testing.T) {
 	}
 }
 
-// userOf returns the issuer and the subject of a call's token.
+// userOf returns the issuer and the subject of a call's token. A token with claims may lack a subject.
 func userOf(call *admit.Call) (issuer, subject string, hasToken bool) {
+	if len(call.Attributes["request.auth.principal"]) == 0 && len(call.Attributes["request.auth.claims[groups]"]) > 0 {
+		return "https://anonymous.example", "", true
+	}
 	return strings.CutLast(strings.Join(call.Attributes["request.auth.principal"], ""), "/")
 }
 
@@ -208,7 +211,10 @@ func (p *judgedPod) requestText(t *testing.T, call *admit.Call) string {
 		lines = append(lines, "X-Tier: "+tier)
 	}
 	if issuer, subject, hasToken := userOf(call); hasToken {
-		claims := map[string]any{"iss": issuer, "sub": subject, "groups": call.Attributes["request.auth.claims[groups]"]}
+		claims := map[string]any{"iss": issuer, "groups": call.Attributes["request.auth.claims[groups]"]}
+		if subject != "" {
+			claims["sub"] = subject
+		}
 		lines = append(lines, "Authorization: Bearer "+accesstest.Sign(t, jose.ES256, p.key, claims))
 	}
 	return strings.Join(lines, "\r\n") + "\r\n\r\n"

@@ -43,7 +43,7 @@ func (c *Call) Verdict(policies []Object, cluster *v1.ClusterSpec) response.Verd
 	if len(connection.Unevaluated) > 0 {
 		accepts = Maybe
 	}
-	passes := min(NewNetwork(policies).judge(c.Attributes, c.Port), accepts)
+	passes := min(NewNetwork(policies).judge(c.Attributes, c.Port, false), accepts)
 
 	verdict := e.Authorize(policies, c.Request, "").Verdict
 	if passes == Always || verdict == response.VerdictRefused {

@@ -20,7 +20,7 @@
 // loses its HTTP fields, so it refuses more. A dry-run policy has no effect. A token counts as valid.
 //
 // A verdict is unknown if it depends on something that the question omits, such as the request or the caller's service account,
-// on an external authorizer, on Istio's release, or on a policy with a [Object.Doubt].
+// on an external authorizer, on Istio's release, or on a policy with a [Object.Doubt], such as one that selects only some of the pods.
 //
 // In the example, a DENY rule names a method and a path, but no port. It refuses a request whose path leads there after
 // normalization, and also every connection to a TCP port.
@@ -29,8 +29,9 @@
 //
 //   - [Call.Verdict] judges one call. Package why takes the steps one by one, to name the deciding policy.
 //   - [Evaluation.Decide] returns all that one caller may do at one port, for the graph and the plan.
-//   - [Gain] returns a call that one set of policies admits and another refuses. It compares paths after step 3.
+//   - [Gain] returns a call that one set of policies admits and another refuses.
 //
 // All three use the matcher in attribute.go. TestAdmitAgreesWithEnvoy in test/traffic compares the first and the last with a real
-// proxy. The model differs from Istio in two ways: a method in a request is always in upper case, and no trust domain has aliases.
+// proxy. The model differs from Istio in two ways: a method in a request is always in upper case, and cluster.local is the only
+// alias of the cluster's trust domain.
 package admit

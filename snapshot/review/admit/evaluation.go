@@ -81,8 +81,9 @@ func (e *Evaluation) rule(o Object, rule *security.Rule) (out []response.Permiss
 // operation returns the requests to the port that an operation matches.
 func (e *Evaluation) operation(o *security.Operation) (requests response.Permission, isMatch bool) {
 	port := strconv.Itoa(e.Port)
-	isIncluded := len(o.GetPorts()) == 0 || slices.Contains(o.GetPorts(), port)
-	if !isIncluded || slices.Contains(o.GetNotPorts(), port) {
+	isPort := func(pattern string) bool { return matches(portKey, pattern, port) }
+	isIncluded := len(o.GetPorts()) == 0 || slices.ContainsFunc(o.GetPorts(), isPort)
+	if !isIncluded || slices.ContainsFunc(o.GetNotPorts(), isPort) {
 		return requests, false
 	}
 	return operationPermission(o), true
@@ -119,7 +120,7 @@ func (e *Evaluation) matchValues(o Object, key string, values []string) (isMatch
 		var canMatch bool
 		switch attributeOf(key) {
 		case portKey:
-			isMatch = value == strconv.Itoa(e.Port)
+			isMatch = matches(portKey, value, strconv.Itoa(e.Port))
 		case ServerNameKey:
 			// A quarantine policy matches only callers of other clusters, which all come through the gateway.
 			isForGateway := slices.ContainsFunc(o.Origins, func(p intent.Path) bool {

@@ -3,15 +3,18 @@ package admit_test
 import (
 	"fmt"
 
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 )
 
-// The app web may make all calls, except that nobody may delete an item. Removing that rule opens a call.
+// The app web may make all calls, except that nobody may delete an item. Removing that rule opens a call, and that is certain.
+// The third call names no request, so its verdict is unknown. The helper policies decodes YAML.
 func Example() {
 	const (
 		allowWeb   = "AuthorizationPolicy {rules: [{from: [{source: {principals: [cluster.local/ns/shop/sa/web]}}]}]}"
 		denyDelete = "AuthorizationPolicy {action: DENY, rules: [{to: [{operation: {methods: [DELETE], paths: ['/items/{*}']}}]}]}"
 	)
+	cluster := &v1.ClusterSpec{TrustDomain: "c.example"}
 	before, after := policies(allowWeb, denyDelete), policies(allowWeb)
 
 	web := admit.Identity{TrustDomain: cluster.TrustDomain, Namespace: "shop", Account: "web"}

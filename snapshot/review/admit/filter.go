@@ -8,11 +8,29 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // A filter admits the calls that match a term in allow, and none in deny.
 type filter struct{ allow, deny []term }
+
+// tests reports whether a term of f has a condition on attribute.
+func (f filter) tests(attribute string) bool {
+	return slices.ContainsFunc(slices.Concat(f.allow, f.deny), func(t term) bool {
+		return slices.ContainsFunc(t, func(c condition) bool { return c.attribute == attribute })
+	})
+}
+
+// countTerms returns about as many as the filter of policies has. A short rule can have very many.
+func countTerms(policies []Object) (count int) {
+	for _, o := range OfType(policies, resource.AuthorizationPolicy) {
+		for _, rule := range o.Spec.(*security.AuthorizationPolicy).GetRules() {
+			count += max(1, len(rule.GetFrom())) * max(1, len(rule.GetTo()))
+		}
+	}
+	return count
+}
 
 // proxyFilter returns the calls that a proxy with policies admits. It disregards the doubt of PeerAuthentications.
 func proxyFilter(policies []Object, cluster *v1.ClusterSpec) filter {
@@ -22,7 +40,7 @@ func proxyFilter(policies []Object, cluster *v1.ClusterSpec) filter {
 	for _, o := range OfType(policies, resource.AuthorizationPolicy) {
 		var given term
 		if o.Doubt != "" {
-			given = term{assume(fmt.Sprint(o.Namespace, "/", o.Name, " applies to ", SelectorOf(o)))}
+			given = term{assume(fmt.Sprint(o.Namespace, "/", o.Name, o.Labels, SelectorOf(o), ambient.Targets(o.Spec), " applies, although it ", o.Doubt))}
 		}
 
 		switch ActionOf(o) {

@@ -3,10 +3,8 @@ package admit
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -18,34 +16,43 @@ import (
 //
 // If isCertain is false and there is a call, whether it is gained depends on something unknown: an external authorizer, a
 // doubtful policy, Istio's release, or a NetworkPolicy in front of the proxy. If there is no call, Gain could not rule one out,
-// because the RequestAuthentications differ, a PeerAuthentication is doubtful, or the search took too long.
+// because the RequestAuthentications or the path filters differ, a policy of another kind is doubtful, or the search took too long.
 func Gain(old, next []Object, cluster *v1.ClusterSpec) (call *Call, isCertain bool) {
 	s := search{budget: maxWork}
-	found := s.findGain(proxyFilter(old, cluster), proxyFilter(next, cluster))
+	if !s.budget.spend(termCost * countTerms(slices.Concat(old, next))) {
+		return nil, false
+	}
+	admitted := proxyFilter(next, cluster)
+	found := s.findGain(proxyFilter(old, cluster), admitted)
 	if found == nil {
 		found = s.findGain(filter{allow: NewNetwork(old).terms}, filter{allow: NewNetwork(next).terms})
 	}
 	if found == nil {
-		return nil, s.budget > 0 && areFiltersExact(old, next)
+		return nil, s.budget > 0 && describesAll(old, next, admitted)
 	}
 
 	call = newCall(found)
 	return call, call.Verdict(old, cluster) == response.VerdictRefused && call.Verdict(next, cluster) == response.VerdictAllowed
 }
 
-// areFiltersExact reports whether the filters of two sets of policies describe all that differs between them.
-func areFiltersExact(old, next []Object) bool {
-	_, doubtful := splitByDoubt(slices.Concat(old, next), resource.PeerAuthentication)
-	acceptsSameTokens := func(a, b Object) bool { return proto.Equal(a.Spec, b.Spec) }
-	return len(doubtful) == 0 &&
-		slices.EqualFunc(OfType(old, resource.RequestAuthentication), OfType(next, resource.RequestAuthentication), acceptsSameTokens)
+// describesAll reports whether the filters of two sets of policies describe all that differs between them. admitted is that of next.
+func describesAll(old, next []Object, admitted filter) bool {
+	isDoubtful := func(o Object) bool { return o.Doubt != "" && o.Type.ID != resource.AuthorizationPolicy }
+	areEqual := func(id resource.TypeID) bool {
+		return slices.EqualFunc(OfType(old, id), OfType(next, id), func(a, b Object) bool { return proto.Equal(a.Spec, b.Spec) })
+	}
+	return !slices.ContainsFunc(slices.Concat(old, next), isDoubtful) && areEqual(resource.RequestAuthentication) &&
+		(areEqual(resource.EnvoyFilter) || !admitted.tests(pathKey))
 }
 
 // A budget is the work that a search may still do, in patterns that it can match.
 type budget int
 
-// maxWork takes about half a second.
-const maxWork budget = 20_000_000
+const (
+	maxWork  budget = 20_000_000 // takes about half a second
+	termCost        = 100        // of building and hashing one term
+	globCost        = 100        // of matching a pattern that is not plain
+)
 
 // spend reports whether any of the budget is left after work.
 func (b *budget) spend(work int) bool {
@@ -75,7 +82,7 @@ func (s *search) findGain(old, next filter) Attributes {
 		return nil
 	}
 	all := slices.Concat(old.allow, old.deny, next.allow, next.deny)
-	stillRefused := slices.Concat(next.deny, impossibleCalls(all))
+	stillRefused := slices.Concat(next.deny, impossibleCalls)
 	start := candidate{attributes: plainCall()}
 
 	s.required, s.avoided = [][]term{newAllows}, slices.Concat(old.allow, stillRefused)
@@ -98,22 +105,8 @@ func (s *search) findGain(old, next filter) Attributes {
 	return found
 }
 
-// impossibleCalls returns calls that nobody can make, but that some of terms could match.
-func impossibleCalls(terms []term) []term {
-	impossible := ruleTerms(resource.RuleForNobody(), "", "")
-	claims := sets.New[string]()
-	for _, t := range terms {
-		for _, c := range t {
-			if strings.HasPrefix(c.attribute, tokenPrefix) && c.attribute != userKey {
-				claims.Insert(c.attribute)
-			}
-		}
-	}
-	for _, claim := range sets.List(claims) {
-		impossible = append(impossible, term{has(claim, "*"), has(userKey, "*").negated()})
-	}
-	return append(impossible, term{has(ServerNameKey, "*"), hasIdentity.negated(), overHTTP})
-}
+// impossibleCalls match the calls that nobody can make.
+var impossibleCalls = append(ruleTerms(resource.RuleForNobody(), "", ""), term{has(ServerNameKey, "*"), hasIdentity.negated(), overHTTP})
 
 // find returns the attributes of a call that meets the conditions of c and of s, or nil.
 func (s *search) find(c candidate) Attributes {
@@ -174,6 +167,12 @@ func (s *search) firstMatch(terms []term, c candidate) int {
 }
 
 func (s *search) holds(c condition, values []string) bool {
-	s.budget.spend(1 + len(c.patterns)*len(values))
+	work := len(c.patterns)
+	for _, pattern := range c.patterns {
+		if !isPlain(c.key, pattern) {
+			work += globCost
+		}
+	}
+	s.budget.spend(1 + work*len(values))
 	return c.holds(values)
 }

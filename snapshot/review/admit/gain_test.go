@@ -108,7 +108,20 @@ func TestGain(t *testing.T) {
 		"a token has two groups": {
 			list{allow(groups("values: [staff]")), deny(groups("values: [interns]"))},
 			list{allow(groups("values: [staff]"))},
-			"GET /" + plain + ", request.auth.claims[groups]=interns,staff, request.auth.principal=x/x", "nothing",
+			"GET /" + plain + ", request.auth.claims[groups]=interns,staff", "nothing",
+		},
+		"a token has no subject": {
+			list{allow("{from: [{source: {requestPrincipals: ['*']}}], " + groups("values: [staff]")[1:])},
+			list{allow(groups("values: [staff]"))},
+			"GET /" + plain + ", request.auth.claims[groups]=staff", "nothing",
+		},
+		"a doubtful policy has another target": {
+			list{"AuthorizationPolicy? {action: DENY, targetRefs: [{kind: Service, name: a}], rules: [{}]}"},
+			list{"AuthorizationPolicy? {action: DENY, targetRefs: [{kind: Service, name: b}], rules: [{}]}"},
+			"perhaps GET /" + plain, "perhaps GET /" + plain,
+		},
+		"a NetworkPolicy is doubtful": {
+			list{network("")}, list{"NetworkPolicy? {podSelector: {}, ingress: []}"}, "perhaps nothing", "perhaps nothing",
 		},
 		"an authorizer stays":  {list{authorizer, allow(web)}, list{authorizer, allow(namespace)}, "perhaps GET / to port 8080 from x/ns/shop/sa/x", "nothing"},
 		"an authorizer goes":   {list{authorizer}, nil, "perhaps GET /" + plain, "nothing"},
@@ -196,6 +209,33 @@ func TestGainGivesUp(t *testing.T) {
 	old, next := policies(allow(strings.Join(clashes, ", "))), policies(allow("{when: ["+strings.Join(conditions, ", ")+"]}"))
 	if got := describeGain(old, next); got != "perhaps nothing" {
 		t.Errorf("gains %s, want perhaps nothing", got)
+	}
+}
+
+// TestGainLimitsLargeRules checks that work which precedes the search counts too.
+func TestGainLimitsLargeRules(t *testing.T) {
+	var from, to []string
+	for i := range 500 {
+		from = append(from, fmt.Sprintf("{source: {namespaces: [n%d]}}", i))
+		to = append(to, fmt.Sprintf("{operation: {paths: [/p%d]}}", i))
+	}
+	large := policies(allow("{from: [" + strings.Join(from, ", ") + "], to: [" + strings.Join(to, ", ") + "]}"))
+	if got := describeGain(large, large); got != "perhaps nothing" {
+		t.Errorf("gains %s, want perhaps nothing", got)
+	}
+}
+
+func TestVerdictOfCallWithUnknownPeer(t *testing.T) {
+	call := admit.Call{Port: 8080}
+	for policy, want := range map[string]response.Verdict{
+		network("{ports: [{port: 8080}]}"):                response.VerdictAllowed,
+		network("{ports: [{port: 8080, protocol: UDP}]}"): response.VerdictRefused,
+		network("{from: [{podSelector: {}}]}"):            response.VerdictUnknown,
+		deny("{to: [{operation: {ports: ['08080']}}]}"):   response.VerdictRefused,
+	} {
+		if got := call.Verdict(policies(policy), cluster); got != want {
+			t.Errorf("%s: got %s, want %s", policy, got, want)
+		}
 	}
 }
 

@@ -60,16 +60,17 @@ func (n Network) Admits(from Peer, protocol corev1.Protocol, port int) Truth {
 	for key, value := range from.Labels {
 		attributes[podLabelPrefix+key] = []string{value}
 	}
-	admits := n.judge(attributes, port)
+	admits := n.judge(attributes, port, true)
 	if admits == Maybe && len(from.CIDRs) > 0 {
 		attributes[sourceIPKey] = from.CIDRs
-		admits = max(admits, n.judge(attributes, port))
+		admits = max(admits, n.judge(attributes, port, true))
 	}
 	return admits
 }
 
-// judge reports whether n admits a connection. Only an address or an assumption can be unknown, and other attributes are absent.
-func (n Network) judge(attributes Attributes, port int) Truth {
+// judge reports whether n admits a connection, which uses TCP by default. An attribute without an entry is unknown, except that a
+// label is absent if hasAllLabels is true.
+func (n Network) judge(attributes Attributes, port int, hasAllLabels bool) Truth {
 	admits := Never
 	ports := []string{strconv.Itoa(port)}
 	for _, t := range n.terms {
@@ -79,7 +80,9 @@ func (n Network) judge(attributes Attributes, port int) Truth {
 			switch {
 			case c.attribute == portKey:
 				isMatch = min(isMatch, TruthOf(c.holds(ports)))
-			case !isKnown && (isAddress(c.attribute) || strings.HasPrefix(c.attribute, assumptionPrefix)):
+			case !isKnown && c.attribute == transportKey:
+				isMatch = min(isMatch, TruthOf(c.holds(usualValues[transportKey][:1])))
+			case !isKnown && (!hasAllLabels || isAddress(c.attribute) || strings.HasPrefix(c.attribute, assumptionPrefix)):
 				isMatch = min(isMatch, Maybe)
 			default:
 				isMatch = min(isMatch, TruthOf(c.holds(values)))
