@@ -76,8 +76,8 @@ type Addresses struct {
 	IsPlaintextOnly, IsMutualTLSOnly bool
 }
 
-// SidecarAccess returns a plan that contains only the service's access rules, as sidecars and waypoints enforce
-// them. For pods without a proxy, it contains their NetworkPolicy.
+// SidecarAccess returns a plan that contains only the policies of the service's pods, as sidecars enforce them. For pods without a
+// proxy, it contains their NetworkPolicy.
 func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	u := &Unit{Source: sourceOf(svc), Cluster: newCluster(cluster), ServerConfig: &ServerConfig{}}
 	p := newServiceWithoutEndpoints(st, svc, cluster, nil)
@@ -85,14 +85,16 @@ func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 		p = newFormerService(st, svc, cluster)
 	}
 	p = p.ofIntent()
+	in := u.ServerConfig
 	if p.IsLocal {
-		u.ServerConfig.Pods = p.Pods
-		u.ServerConfig.NetworkPolicy = planNetworkPolicy(p, nil)
+		in.Pods = p.Pods
+		in.NetworkPolicy = planNetworkPolicy(p, nil)
 	}
 	if p.IsInMesh && p.IsLocal {
-		u.ServerConfig.Access = planAccess(p, newIngress(p, nil), nil)
-		u.ServerConfig.MutualTLS = planMutualTLS(p, nil)
-		u.ServerConfig.PathFilter = planPathFilter(p, u.ServerConfig.Access)
+		in.Access = planAccess(p, newIngress(p, nil), nil)
+		in.MutualTLS = planMutualTLS(p, nil)
+		in.PathFilter = planPathFilter(p, in.Access)
+		in.Access.Policies = append(in.Access.Policies, openPortPolicies(p, openPorts(p, svc, nil))...)
 	}
 	return u
 }

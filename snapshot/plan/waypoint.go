@@ -171,7 +171,7 @@ func waypointAccess(p *service) (all []Access) {
 		access := Access{Service: in.Path, JWT: atPods.JWT}
 		for _, policy := range atPods.Policies {
 			policy.Rules = ports.translateRules(policy.Rules)
-			if len(policy.Rules) > 0 || policy.Action == v1.Allow {
+			if policy.Kind != OpenPortPolicy && (len(policy.Rules) > 0 || policy.Action == v1.Allow) {
 				access.Policies = append(access.Policies, policy)
 			}
 		}
