@@ -2,6 +2,7 @@ package document
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -109,4 +110,14 @@ func shortenClient(p intent.Path, client *intent.ClientSpec, clientRules []*inte
 		spec.Allow = allow
 	}
 	return withoutDefaults(spec, v1.ClientSpec{App: p.Name(), Project: p.Project().Name()})
+}
+
+// standardizeTimes rewrites each `until` that is a time, but not in RFC 3339, which is all that a stored document may contain.
+func standardizeTimes(clients []v1.ClientEntry) {
+	for i := range clients {
+		until := &clients[i].Until
+		if t, ok := intent.ParseTime(*until); ok && intent.Until(*until).Time().IsZero() {
+			*until = t.Format(time.RFC3339)
+		}
+	}
 }

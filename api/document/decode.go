@@ -172,6 +172,7 @@ func (d *decoder) setSpec(o *Decoded, spec any, at string) {
 	switch spec := spec.(type) {
 	case *v1.ServiceDocumentSpec:
 		nameRoutes(spec.Routes)
+		standardizeTimes(spec.Clients)
 		o.Object.Document = encodeService(spec) // before the defaults are filled in
 		d.setService(o, spec)
 		return

@@ -14,6 +14,17 @@ type Until string
 // UntilOf returns t as a normalized Until. It rounds down.
 func UntilOf(t time.Time) Until { return Until(t.UTC().Format(time.RFC3339)) }
 
+// ParseTime parses a time with a zone as people write it: RFC 3339, but also with a space for the T, without seconds, or without
+// the colon in the zone.
+func ParseTime(text string) (_ time.Time, ok bool) {
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700", "2006-01-02T15:04Z0700"} {
+		if t, err := time.Parse(layout, strings.Replace(text, " ", "T", 1)); err == nil {
+			return t, true
+		}
+	}
+	return time.Time{}, false
+}
+
 // Time returns u as a time. It returns the zero time, which has always passed, if u is not a time.
 func (u Until) Time() time.Time {
 	t, _ := time.Parse(time.RFC3339, string(u))

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
@@ -94,8 +93,8 @@ func (r *Request) HasExisted(p intent.Path) bool {
 // parseTime parses a date, a time, or a duration before now. A date means the start of that day, and the default time
 // zone is UTC.
 func parseTime(text string, now time.Time) (_ time.Time, ok bool) {
-	for _, layout := range []string{time.DateOnly, time.RFC3339, "2006-01-02T15:04:05", "2006-01-02T15:04Z07:00", "2006-01-02T15:04"} {
-		if at, err := time.Parse(layout, strings.Replace(text, " ", "T", 1)); err == nil {
+	for _, missing := range []string{"", "Z", "T00:00Z"} {
+		if at, ok := intent.ParseTime(text + missing); ok {
 			return at, true
 		}
 	}
