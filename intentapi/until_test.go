@@ -94,6 +94,11 @@ func TestVendorsWeek(t *testing.T) {
 	s, out := v.ops, &transcript{}
 	week := vendorUntil("2099-03-01T19:00:00.5+01:00").emr()
 	out.apply(s, "a date alone", "", vendorUntil("2099-03-01").emr())
+	for _, spelling := range []string{"2099-03-01 19:00:00+01:00", "2099-03-01T19:00+01:00", "2099-03-01T19:00:00+0100"} {
+		if plan := s.must(200, "POST", "/v2/apply?dryRun=true", vendorUntil(spelling).emr(), yamlHeader).body; !strings.Contains(plan, "ends at "+vendorEnd) {
+			t.Errorf("%s doesn't end at %s: %s", spelling, vendorEnd, plan)
+		}
+	}
 	out.apply(s, "the plan without an agent", "?dryRun=true", week)
 	s.must(200, "POST", "/v2/apply?set=main", week, yamlHeader)
 	out.endWarnings(s, "doctor without an agent")
@@ -241,4 +246,13 @@ func TestUnenforceableUntil(t *testing.T) {
 		out.WriteString(answers[0].String())
 	}
 	golden.Check(t, "testdata/until-refused.txt", out.String())
+}
+
+func TestOneWarningForAllTimedClients(t *testing.T) {
+	h := vendorUntil(vendorEnd).with(hospital{"intern": "{name: intern, until: '2099-04-01T00:00:00Z'},"})
+	out := &transcript{}
+	out.endWarnings(startVendorSite(t, h).ops, "doctor")
+	if got := out.String(); strings.Count(got, "keeps its access") != 1 || !strings.Contains(got, "(and 1 more in this project)") {
+		t.Errorf("got %s, want one warning that counts the other client", got)
+	}
 }

@@ -64,7 +64,7 @@ func ValidateSize(r *resource.Config) error {
 // server stores it.
 func validatePolicySize(spec *security.AuthorizationPolicy) error {
 	if len(spec.Rules) > MaxPolicyRules {
-		return fmt.Errorf("would generate a policy with %d rules, and the limit is %d; give clients the same allow list, so that they share a rule, or split the service",
+		return fmt.Errorf("would generate a policy with %d rules, and the limit is %d; give clients the same allow list and the same until, so that they share a rule, or split the service",
 			len(spec.Rules), MaxPolicyRules)
 	}
 	const maxGrowth = 8 // from protobuf to JSON, which is much slower to encode
