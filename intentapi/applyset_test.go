@@ -309,7 +309,7 @@ func TestDeletedClientReturnsOnlyByName(t *testing.T) {
 			r.applyStock("till, {name: kiosk, allow: []}")
 		},
 		"a rollout was removing the client": func(r *repository) {
-			r.service("stock", "clients: [till], "+slowRoute)
+			r.service("stock", "clients: [till], "+alteringRoute)
 			rollout := r.startRollout()
 			diff(r.t, "whether the files must follow", false, strings.Contains(deleteKiosk(r).body, "still describes"))
 			r.abort(rollout)

@@ -249,7 +249,7 @@ func TestDeletedClientGainsNothing(t *testing.T) {
 		"the group lists it too": {"clients: [kiosk]", "till, {name: kiosk, allow: [GET /items]}", blocked},
 		"it is only inherited":   {"clients: [kiosk]", "till", blocked},
 		"it is already blocked":  {"clients: [kiosk]", "till, {name: kiosk, allow: []}", blocked},
-		"it is another app":      {"clients: [kiosk]", "till, {name: kiosk, app: web}", blocked},
+		"it is another app":      {"clients: [kiosk]", "till, {name: kiosk, app: web}", `{"name": "kiosk", "app": "web", "allow": []}`},
 		"it shares its identity": {
 			"", "till, {name: kiosk, serviceAccount: till, allow: [GET /a], deny: [POST /*]}",
 			`{"name": "kiosk", "serviceAccount": "till", "allow": [], "deny": ["POST /*"]}`,
@@ -305,7 +305,7 @@ func TestDeleteClientThatRolloutIsBlocking(t *testing.T) {
 	r := newRepository(t)
 	r.group("prod", "clients: [kiosk]")
 	r.apply(200)
-	r.service("stock", "clients: [till, {name: kiosk, allow: []}], "+slowRoute)
+	r.service("stock", "clients: [till, {name: kiosk, allow: []}], "+alteringRoute)
 	r.startRollout()
 	r.expect("sa/kiosk", "", "sa/kiosk")
 	r.must(200, "DELETE", kioskURL, "")

@@ -64,6 +64,9 @@ const (
 	firstShop  = `{"waves":[{"clusters":["shop-1"]}],"soak":"0s"}`
 	stockCalls = `sa/(kiosk|web)|timeout: [1-9]s`
 
+	// A revocation waits for its wave if the same commit alters the service's requests.
+	alteringRoute = "routes: [{name: slow, timeout: 9s, headers: {request: {set: {x-via: mesh}}}}]"
+
 	kioskRemoved = "service retail/prod/stock: this change removes kiosk from its clients"
 )
 
@@ -301,7 +304,7 @@ func TestRevertRollsBack(t *testing.T) {
 		"a new client":     func(r *repository) { r.service("stock", "clients: [till, kiosk, web]") },
 		"a updated client": func(r *repository) { r.service("pay", "globalName: pay.example.com, clients: [web]") },
 		"a deny rule": func(r *repository) {
-			r.service("stock", "clients: [till, {name: kiosk, deny: [DELETE *]}], "+slowRoute)
+			r.service("stock", "clients: [till, {name: kiosk, deny: [DELETE *]}], "+alteringRoute)
 		},
 		"a new service":       func(r *repository) { r.service("a", "clients: [till]") },
 		"a deleted service":   func(r *repository) { delete(r.files, "service pay") },
@@ -406,7 +409,7 @@ func TestAbortedChangeStaysOut(t *testing.T) {
 	r.service("pay", pay+"clients: [till], routes: [{name: r, timeout: 4s, priority: 2}]") // the revocation of kiosk stays
 	corrected := r.startRollout()
 	r.abort(corrected)
-	r.must(200, "DELETE", "/v2/projects/retail/groups/prod/services/stock/clients/kiosk", "")
+	r.must(404, "GET", kioskURL, "")
 	r.must(200, "POST", corrected+"/forget", "")
 	r.finish(r.startRollout())
 	r.expect(stockCalls, "timeout: 4s timeout: 8s", "timeout: 4s timeout: 8s")
@@ -794,10 +797,10 @@ func TestRevocationDuringRollout(t *testing.T) {
 			delete(r.files, "service pay")
 			write(c.before, "")
 			r.apply(200)
-			write(c.during, slowRoute)
+			write(c.during, alteringRoute)
 			rollout := r.startRollout()
 			if c.after != nil {
-				write(*c.after, slowRoute)
+				write(*c.after, alteringRoute)
 				r.commit(200)
 			} else {
 				r.must(200, "DELETE", urlOf(c.deleted)+"?cascade=true", "")
@@ -920,7 +923,7 @@ func TestRevocationBeforeEnforcement(t *testing.T) {
 // TestHeldClientIsNotDeletedYet checks that nothing reports a removal that has not reached all clusters.
 func TestHeldClientIsNotDeletedYet(t *testing.T) {
 	r := newRepository(t)
-	r.service("stock", "clients: [till], "+slowRoute)
+	r.service("stock", "clients: [till], "+alteringRoute)
 	started := r.commit(202)
 	diff(t, "the warnings", []any{kioskRemoved, "the change to client retail/prod/stock/kiosk may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`", callsUnreported}, started.warnings(t))
 	r.expectUndelivered("client/retail/prod/stock/kiosk")

@@ -37,6 +37,7 @@ const (
 	onDataCenter      = "clusters: [dc-1]"
 	onFutureClusters  = "selector: {tier: future}"
 	timeoutRoute      = "routes: [{name: slow, timeout: 30s}],"
+	blockingRoute     = "routes: [{name: block, match: [{path: {prefix: /admin}}], fault: {abort: {percent: 100, status: 403}}}],"
 	emcoHospital      = "/v2/projects/emr/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents"
 )
 
@@ -127,6 +128,8 @@ func harmlessWays() []way {
 		edit("ending an exposure", "expose", ""),
 		edit("a smaller placement of another team's client", "reportsPlacement", onDataCenter),
 		edit("another team's new app", "billingApp", "games"),
+		edit("a new app that nothing names", "staff", "monitor, intern, cleaner"),
+		edit("a route that blocks a path", "records", blockingRoute),
 		edit("another team's exposed service", "more", yamlDocument("Service", "name: webshop, project: billing, group: prod",
 			"labels: {app: webshop}, port: 80, targetPort: 80, protocol: HTTP, expose: {hosts: [shop.example.com]}, clients: [{name: ward, project: emr, group: prod}]")),
 		edit("a client removed together with its app", "reports", "", "reportsApp", "ledger"),
@@ -218,14 +221,16 @@ func TestApproval(t *testing.T) {
 	waves := "?confirm=true&rollout=" + url.QueryEscape(`{"waves":[{"percent":50}],"soak":"1h"}`)
 	plan(staff.reviewer, "a grant and a revocation in waves", "&"+waves[1:], grant.with(hospital{"reports": "", "intern": "intern,"}).emr())
 	refuse(staff.ops, "a grant and a narrower client", "", grant.with(hospital{"intern": "intern,", "ward": "{name: ward, allow: [GET /patients/1], deny: [GET /patients/vip]},"}).emr())
-	refuse(staff.admin, "an admin changes an IstioResource in waves", waves, strings.Replace(ownPolicy, "rules: [{}]", "rules: [{to: [{operation: {ports: ['80']}}]}]", 1))
+	narrower := strings.Replace(ownPolicy, "rules: [{}]", "rules: [{to: [{operation: {ports: ['80']}}]}]", 1)
+	refuse(staff.admin, "an admin changes an IstioResource in waves", strings.Replace(waves, "confirm=true&", "", 1), narrower)
+	refuse(staff.admin, "the admin confirms that", waves, narrower)
 	mixed := grant.with(hospital{"reports": "", "records": timeoutRoute})
-	refuse(staff.ops, "a revocation and a timeout in waves", waves, mixed.emr())
-	accept(staff.ops, "the same at once", "?confirm=true", mixed.emr())
+	accept(staff.ops, "a revocation and a timeout in waves", waves, mixed.emr())
+	staff.ops.must(200, "POST", "/v2/rollouts/"+staff.ops.store.State().Revision().String()+"/complete", "")
 	var history response.List[response.HistoryEntry]
 	parseInto(t, staff.ops.must(200, "GET", recordsURL+"/history", "").body, &history)
 	out.request(staff.ops, "a rollback past that revocation", "POST", recordsURL+"/rollback?confirm=true",
-		`{"to":`+history.Items[0].Before.Metadata.ResourceVersion+`}`)
+		`{"to":`+history.Items[2].Before.Metadata.ResourceVersion+`}`) // after the two entries of the rollout
 	accept(staff.ops, "a timeout in waves", waves, strings.Replace(mixed.emr(), "30s", "20s", 1))
 	fmt.Fprintln(out, "its abort:", staff.ops.do("POST", "/v2/rollouts/"+staff.ops.store.State().Revision().String()+"/abort", "").status)
 
@@ -244,7 +249,7 @@ func TestApproverOfEachProject(t *testing.T) {
 	staff := startStaffedHospital(t, hospital{}, protectedEMR)
 	staff.admin.patchSpec("/v2/projects/billing", `"protectedNamespaces":["billing"]`)
 	grant := hospital{"newClient": "{name: webshop, project: billing, group: prod}"}
-	diff(t, "both projects", "refused", edit("", "billingApp", "games").try(staff.officer, grant))
+	diff(t, "both projects", "refused", edit("", "billing", "sidecarScope: true,").try(staff.officer, grant))
 	diff(t, "the own project", "passes", edit("").try(staff.officer, grant))
 	staff.admin.patchSpec("/v2/projects/billing", `"protectedNamespaces":["emr"]`)
 	diff(t, "a namespace that both protect", "refused", edit("").try(staff.officer, grant))

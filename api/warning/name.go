@@ -392,12 +392,14 @@ const (
 	FailoverAcrossWaves Name = "FailoverAcrossWaves"
 	// NoSafeOrder means that calls may fail while clusters that depend on each other receive a change.
 	NoSafeOrder Name = "NoSafeOrder"
+	// RevocationBeforeWaves means that the named revocations reach all clusters at once, and the rest of the change in waves.
+	RevocationBeforeWaves Name = "RevocationBeforeWaves"
 	// RevocationHeld means that a revocation has no effect, or a wider effect, on the clusters for which a rollout holds
 	// another version of the service.
 	RevocationHeld Name = "RevocationHeld"
 	// RevocationImmediate means that a change reaches all clusters at once, because it only revokes access.
 	RevocationImmediate Name = "RevocationImmediate"
-	// RevocationInWaves means that a change that may remove access is delivered in waves, because it may also do more.
+	// RevocationInWaves means that a change that may remove access is delivered in waves, because the same write may replace that access.
 	RevocationInWaves Name = "RevocationInWaves"
 	// RevocationReverted means that an abort or a rollback restores access that had been revoked.
 	RevocationReverted Name = "RevocationReverted"
@@ -560,7 +562,7 @@ var Names = []Name{
 	DeletionNotDelivered, DestructiveChange, GatewayRoutesDraining, GatewayRoutesLost, HostChanged, LeftoverBundleCopies,
 	NotPruned, PrivateKeyUnencrypted, ProtocolChanged, PruningRequired, SetMustFollow, UpdatesPaused,
 
-	FailedCallsUnreported, FailoverAcrossWaves, NoSafeOrder, RevocationHeld, RevocationImmediate,
+	FailedCallsUnreported, FailoverAcrossWaves, NoSafeOrder, RevocationBeforeWaves, RevocationHeld, RevocationImmediate,
 	RevocationInWaves, RevocationReverted, RolloutAwaited, RolloutBypassed, RolloutInProgress, RolloutReverted,
 	SoakTooShort, UndeclaredCallsUnwatched,
 

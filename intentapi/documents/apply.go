@@ -274,7 +274,7 @@ func (r *request) authorizeEntries(entries []changeEntry) error {
 		}
 		if needed := r.RoleFor(e.write.Op); !r.Caller.HasRole(r.State, needed) {
 			violations = append(violations, e.Place.Violation("",
-				document.Name(e.Path)+": "+intent.MissingRole(r.Caller.Name, needed).Detail))
+				document.Name(e.Path)+": "+r.MissingRole(r.State, needed).Detail))
 		}
 	}
 	if len(violations) > 0 {

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
-	"github.com/meshwright/meshwright/intentapi/internal/handler"
 	"github.com/meshwright/meshwright/intentapi/parse"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -50,7 +50,7 @@ func (r *request) nameHeldRevocations(refusal error, items []parse.Item) error {
 		return refusal
 	}
 
-	names := handler.JoinNames(slices.Compact(slices.Sorted(slices.Values(clients))), maxHeldRevocations)
+	names := pipeline.JoinNames(slices.Compact(slices.Sorted(slices.Values(clients))), maxHeldRevocations)
 	text := "this refusal also holds back the revocation of " + names + ": to revoke a client now, run `meshwright delete client`"
 	p.Errors = append(p.Errors, field.Violation{Message: text})
 	if p.Losses != nil {

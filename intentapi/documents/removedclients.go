@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/intentapi/internal/handler"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -56,7 +56,7 @@ func (r *request) warnOfOmittedLabels(d *diff.Diff) []warning.Warning {
 	slices.Sort(clusters)
 	return []warning.Warning{warning.New(warning.ClientsRemoved, clusters[0],
 		"on "+topology.DescribeClusters(d.Old, clusters)+": the record omits a label that a placement selects, which ends the calls of "+
-			handler.JoinNames(sets.List(lost), maxUnselectedCallers)+": to keep them, apply the record with all of its labels")}
+			pipeline.JoinNames(sets.List(lost), maxUnselectedCallers)+": to keep them, apply the record with all of its labels")}
 }
 
 // unselectedCallers returns the clients and external services whose apps leave a cluster through a change to its record.

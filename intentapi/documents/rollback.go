@@ -8,7 +8,6 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
-	"github.com/meshwright/meshwright/intentapi/internal/handler"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -89,7 +88,7 @@ func warnOfRestoredClients(d *diff.Diff) []warning.Warning {
 		return nil
 	}
 	return []warning.Warning{warning.New(warning.RevocationReverted, clients[0],
-		"the rollback gives access back to "+handler.JoinNames(clients, maxRestoredClients)+
+		"the rollback gives access back to "+pipeline.JoinNames(clients, maxRestoredClients)+
 			": to revoke a client again, run `meshwright delete client`")}
 }
 

@@ -99,7 +99,7 @@ func warnOfRevokedSets(_ context.Context, w *write) (out []warning.Warning, _ er
 			continue
 		}
 		change := "make the same change"
-		if len(paths) == 1 && rules.IsBlockedClient(w.diff.New, paths[0]) {
+		if len(paths) == 1 && rules.IsBlockedClient(w.diff.New, paths[0], guard.FindGains) {
 			change = "give the client `allow: []`"
 		}
 		out = append(out, warning.New(warning.SetMustFollow, paths[0],

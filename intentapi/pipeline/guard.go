@@ -79,15 +79,9 @@ func (w *write) unconfirmedLosses(ctx context.Context, consent Consent) (report 
 		w.addLiveRetirements(ctx, &report)
 		cutOff := w.cutOffIstiods(ctx, consent.ToObjects)
 		addLosses(&cutOff, w.strandedAgents(consent.ToObjects))
-		if len(report.Effects) == 0 && len(cutOff.Effects) > 0 {
-			report.Summary = "this change would disconnect a cluster"
-		}
-		addLosses(&report, cutOff)
-		ended := w.endedProtections(consent.ToObjects)
-		if len(report.Effects) == 0 && len(ended.Effects) > 0 {
-			report.Summary = "this change would end the protection of a namespace"
-		}
-		addLosses(&report, ended)
+		addLossesAs(&report, cutOff, "this change would disconnect a cluster")
+		addLossesAs(&report, w.endedProtections(consent.ToObjects), "this change would end the protection of a namespace")
+		addLossesAs(&report, w.unconfirmedSkip(consent.ToObjects), "this change can't be delivered in waves")
 		if w.EmptiesSet {
 			addLosses(&report, w.emptiedSet(consent.ToObjects))
 			report.Objects = outermost(report.Objects)
@@ -115,6 +109,14 @@ func (w *write) addConfirmedObjects(ctx context.Context, report *guard.LossRepor
 	all, err := trial.unconfirmedLosses(ctx, Consent{})
 	addLosses(report, guard.LossReport{Objects: all.Objects})
 	return err
+}
+
+// addLossesAs is like [addLosses], and uses summary if these are the report's first losses.
+func addLossesAs(report *guard.LossReport, more guard.LossReport, summary string) {
+	if len(report.Effects) == 0 && len(more.Effects) > 0 {
+		report.Summary = summary
+	}
+	addLosses(report, more)
 }
 
 func addLosses(report *guard.LossReport, more guard.LossReport) {

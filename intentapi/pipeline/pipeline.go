@@ -30,7 +30,6 @@ var stages = []func(context.Context, *write) error{
 
 	// Decide how the change is delivered, and whether the author must confirm it.
 	planRollout,
-	checkProtectedRollout,
 	checkHeldStates,
 	applyConfirmations,
 	guardLosses,
@@ -70,8 +69,10 @@ func (p *Pipeline) Submit(ctx context.Context, caller Caller, operations Operati
 	w := &write{}
 	applied, err := p.Store.Update(ctx, caller.priority(p.Store.State(), options), func(st *state.State) (_ *state.Outcome, err error) {
 		if options.DryRun {
-			w, err = p.plan(ctx, st, caller, operations, options)
-			return nil, err
+			if w, err = p.plan(ctx, st, caller, operations, options); err != nil {
+				return nil, err
+			}
+			return nil, w.decision.Outcome.CheckFields(st.Format())
 		}
 		if w, err = p.admit(ctx, st, caller, operations, options); err != nil {
 			return nil, err

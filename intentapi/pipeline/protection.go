@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
@@ -57,13 +58,17 @@ func (w *write) missingApprovals(gain protection.Gain) (out []string) {
 	if gain.Namespace == "" {
 		return []string{subject + " can affect any namespace, and needs an admin"}
 	}
+	var reason string
+	if gain.Reason != "" && w.canRead(gain.Intent) {
+		reason = " (" + gain.Reason + ")"
+	}
 	for project := range w.state.ObjectsAt(w.state.Lookup(state.ByProtectedNamespace, gain.Namespace)) {
 		switch {
 		case project.ProjectSpec().HasApprover(w.caller.Name, w.caller.Groups):
 		case w.canRead(project.Path):
 			approvers := append(v1.SubjectNames(project.ProjectSpec().Approvers), "an admin")
-			out = append(out, fmt.Sprintf("%s may give access to namespace %s, and needs an approver of %s: %s",
-				subject, gain.Namespace, document.Name(project.Path), strings.Join(approvers, ", or ")))
+			out = append(out, fmt.Sprintf("%s may give access to namespace %s%s, and needs an approver of %s: %s",
+				subject, gain.Namespace, reason, document.Name(project.Path), strings.Join(approvers, ", or ")))
 		default:
 			out = append(out, subject+" may give access to a namespace that another project protects: ask an admin for its approvers")
 		}
@@ -95,26 +100,39 @@ func (w *write) revocationCommands() (out []string) {
 	return out
 }
 
-// checkProtectedRollout rejects a rollout whose undoing may give access to a protected namespace. No pause or abort can then
-// restore access, so the controller's aborts, which bypass the pipeline, need no check.
-func checkProtectedRollout(ctx context.Context, w *write) error {
-	if w.command.Rollout == nil || len(w.command.Rollout.Steps) == 0 || !protection.IsInUse(w.state) {
-		return nil
+// mustSkipWaves reports whether undoing the change in waves may give access to a protected namespace. Such a change starts no rollout,
+// so no abort can restore access, and the controller's aborts, which bypass the pipeline, need no check. Unless the change only
+// removes access, its author must confirm that.
+func (w *write) mustSkipWaves(ctx context.Context, inWaves *diff.Diff) (bool, error) {
+	if !protection.IsInUse(w.state) {
+		return false, nil
 	}
-	inWaves := w.diffInWaves()
 	undone := inWaves.New.ChangesTo(inWaves.Old, state.ChangedPaths(inWaves.Changes))
 	gains, err := protection.Gains(ctx, diff.New(inWaves.New, inWaves.Old, undone), w.isConfined())
 	if err != nil || len(gains) == 0 {
-		return err
+		return false, err
 	}
-	reason := "this change can't be delivered in waves, because aborting the change to " + w.nameOrChange(gains[0].Intent) +
-		" may give access to a protected namespace"
-	if len(w.approvals) > 0 { // the plan is for the approver
-		w.approvals = append(w.approvals, reason)
-		w.command.Rollout = nil
-		return nil
+	if protection.OnlyRemovesAccess(w.diff) {
+		w.warn(warning.RevocationImmediate, "this change takes effect on all clusters at once, because it only removes access to a protected namespace")
+		return true, nil
 	}
-	return intent.Errorf(intent.Conflict, "%s: commit each revocation by itself, or apply it without --rollout", reason)
+
+	reason := "because aborting the change to " + w.nameOrChange(gains[0].Intent) + " may give access to a protected namespace"
+	w.warn(warning.RolloutBypassed, "this change takes effect on all clusters at once, "+reason)
+	w.skippedWaves.Effects = []string{"all clusters would receive this change at once, " + reason}
+	for _, c := range inWaves.Changes {
+		w.skippedWaves.Objects = append(w.skippedWaves.Objects, c.Path.Document())
+	}
+	return true, nil
+}
+
+// unconfirmedSkip reports the loss of the waves, unless all documents that skip them are in consented.
+func (w *write) unconfirmedSkip(consented []intent.Path) guard.LossReport {
+	isConsented := func(p intent.Path) bool { return slices.ContainsFunc(consented, p.IsWithin) }
+	if objects := slices.DeleteFunc(outermost(w.skippedWaves.Objects), isConsented); len(objects) > 0 {
+		return guard.LossReport{Effects: w.skippedWaves.Effects, Objects: objects}
+	}
+	return guard.LossReport{}
 }
 
 // isConfined reports whether grants confine the write's raw objects. A viewer of all projects plans for a pipeline that may edit

@@ -21,21 +21,21 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
+// maxRevokedFirst limits the clients that a rollout's warning names.
+const maxRevokedFirst = 20
+
 // planRollout plans the steps of the rollout that the write requests.
 func planRollout(ctx context.Context, w *write) (err error) {
 	if w.Strategy == nil || w.decision.Repeated || len(w.diff.Changes) == 0 {
 		return nil
 	}
-	warn := func(name warning.Name, message string) {
-		w.warnings = append(w.warnings, warning.New(name, "", message))
-	}
 	immediate := slices.DeleteFunc(w.userChanges(), rules.CanHold)
 	if len(immediate) > 0 {
-		warn(warning.RolloutBypassed, "the change to "+nameObjects(state.ChangedPaths(immediate))+
+		w.warn(warning.RolloutBypassed, "the change to "+nameObjects(state.ChangedPaths(immediate))+
 			" cannot be delivered in waves, and takes effect immediately")
 	}
 	if w.decision.RevokesInGroups {
-		warn(warning.RevocationImmediate, "this change takes effect on all clusters at once, because it only revokes access")
+		w.warn(warning.RevocationImmediate, "this change takes effect on all clusters at once, because it only revokes access")
 	}
 	if w.decision.Unreached == nil {
 		return nil
@@ -55,18 +55,25 @@ func planRollout(ctx context.Context, w *write) (err error) {
 	if len(steps) == 0 {
 		return nil
 	}
+	if skips, err := w.mustSkipWaves(ctx, inWaves); skips || err != nil {
+		return err
+	}
 	if !w.IsRollback {
 		if err := rollout.CheckFirstCanary(inWaves, steps); err != nil {
 			return err
 		}
 	}
 
+	if first := w.decision.RevokedFirst; len(first) > 0 {
+		w.warn(warning.RevocationBeforeWaves, "the revocation of "+JoinNames(first, maxRevokedFirst)+
+			" takes effect on all clusters at once, and no abort undoes it; the rest of the change is delivered in waves")
+	}
 	if revoked := outermost(rules.RevokedAccess(inWaves.Old, inWaves.New, inWaves.Changes)); len(revoked) > 0 {
-		warn(warning.RevocationInWaves, "the change to "+nameObjects(revoked)+" may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`")
+		w.warn(warning.RevocationInWaves, "the change to "+nameObjects(revoked)+" may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`")
 	}
 	for _, c := range inWaves.Changes {
 		if len(traffic.ClosedOnlyIn(inWaves.New, inWaves.Old, c.Path)) > 0 {
-			warn(warning.UndeclaredCallsUnwatched, "the rollout won't notice refused calls to the undeclared pods in namespace "+
+			w.warn(warning.UndeclaredCallsUnwatched, "the rollout won't notice refused calls to the undeclared pods in namespace "+
 				c.New.GroupSpec().Namespace+": check their callers after the first wave")
 		}
 	}
@@ -80,6 +87,11 @@ func planRollout(ctx context.Context, w *write) (err error) {
 	return err
 }
 
+// warn adds a warning about the whole write.
+func (w *write) warn(name warning.Name, message string) {
+	w.warnings = append(w.warnings, warning.New(name, "", message))
+}
+
 // userChanges returns the write's changes, except for those to objects that the hub maintains.
 func (w *write) userChanges() []state.Change {
 	return slices.DeleteFunc(slices.Clone(w.diff.Changes), func(c state.Change) bool {
@@ -91,7 +103,7 @@ func (w *write) userChanges() []state.Change {
 func (w *write) diffInWaves() *diff.Diff {
 	unreached := w.decision.Unreached
 	reached := w.decision.Next
-	changes := unreached.ChangesTo(reached, state.ChangedPaths(w.decision.Changes))
+	changes := unreached.ChangesTo(reached, append(state.ChangedPaths(w.decision.Changes), w.decision.Held...))
 	return diff.New(unreached, reached, slices.DeleteFunc(changes, func(c state.Change) bool { return !rules.CanHold(c) }))
 }
 

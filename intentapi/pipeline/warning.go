@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/warning"
@@ -261,4 +262,13 @@ func clientsLosingPods(old, next *state.State, group intent.Path) (clients []int
 		}
 	}
 	return clients
+}
+
+// JoinNames names the first objects of paths, and counts the others.
+func JoinNames(paths []intent.Path, most int) string {
+	names := make([]string, len(paths))
+	for i, p := range paths {
+		names[i] = document.Name(p)
+	}
+	return strings.Join(abbrev.List(names, most, ""), ", ")
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/review/admission"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // Caller is the authenticated author of a write.
@@ -112,9 +113,10 @@ type write struct {
 	decision     *rules.Decision
 	diff         *diff.Diff
 	approvals    []string
-	changeID     string // set if the write has Confirmations
-	isLargeBatch bool   // see [write.addLargeBatch]
-	hasFaults    bool   // see [write.newFaults]
+	skippedWaves guard.LossReport // see [write.mustSkipWaves]
+	changeID     string           // set if the write has Confirmations
+	isLargeBatch bool             // see [write.addLargeBatch]
+	hasFaults    bool             // see [write.newFaults]
 	losses       []string
 	warnings     []warning.Warning
 }
@@ -160,6 +162,7 @@ func applyRules(_ context.Context, w *write) (err error) {
 		// this write.
 		w.command.HealthProblems = health.NewEvaluator(w.Store.State(), w.Now(), nil).KnownProblems
 	}
+	w.command.FindGains = guard.FindGains
 	if w.Strategy != nil {
 		w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy} // planRollout adds the steps
 	}

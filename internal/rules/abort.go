@@ -54,10 +54,10 @@ func (tx *txn) rollBack(c Command, o *intent.Object) (err error) {
 	return tx.moveRollout(o.Path, r, waves.Event{Action: waves.Cancel, By: c.By, Reason: RevertReason})
 }
 
-// abortedEdits returns the edits from held to stored of the objects at paths. It omits the documents that have only lost
-// access, so that an abort blocks no revocation. It returns nil if there are no edits.
-func abortedEdits(held, stored *state.State, paths []intent.Path) map[intent.Path]intent.Edits {
-	changes := held.ChangesTo(stored, paths)
+// abortedEdits returns the edits from held to stored of the objects in hold. It omits the documents that have only lost
+// access, so that an abort blocks no revocation. It returns nil if there are no edits. changed lists all paths of the rollout.
+func abortedEdits(held, stored *state.State, changed []intent.Path, hold *intent.Hold) map[intent.Path]intent.Edits {
+	changes := held.ChangesTo(stored, hold.Paths())
 	doesMore := map[intent.Path]bool{}
 	for _, c := range WithoutRevocations(held, stored, changes) {
 		if c.New != nil || !onlyGrantsAccess(c.Old) {
@@ -69,6 +69,11 @@ func abortedEdits(held, stored *state.State, paths []intent.Path) map[intent.Pat
 	}
 
 	edits := map[intent.Path]intent.Edits{}
+	for _, p := range changed { // a revocation stays, but may be the mistake, so undoing it corrects its document too
+		if clientOf(p) != "" && doesMore[p.Document()] {
+			edits[p] = describeEntry(stored.Stored(p))
+		}
+	}
 	for _, c := range changes {
 		if doesMore[c.Path.Document()] {
 			edits[c.Path] = describeEdits(c.Old, c.New)

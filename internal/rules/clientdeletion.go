@@ -6,42 +6,44 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/internal/topology"
 )
 
 // Deleting a client by name never widens access, and is never refused. If the client's absence would allow more, or if a route
 // names the client, it stays in its service's document with `allow: []`, and is called blocked.
 // See docs/design/authorization.md#group-clients.
 
+// maxSingleChecks limits the clients that one transaction checks one by one, if deleting them together would open a call.
+// The others stay blocked.
+const maxSingleChecks = 16
+
 // IsBlockedClient reports whether the object at p is a client that allows nothing, and that a deletion by name leaves in place.
-func IsBlockedClient(st *state.State, p intent.Path) bool {
+func IsBlockedClient(st *state.State, p intent.Path, find GainFinder) bool {
 	client := clientVersion{st, p}
 	if p.Kind() != intent.KindClient || !client.exists() || len(client.rules(v1.Allow)) > 0 {
 		return false
 	}
 	hasOnlyHarmlessCIDRs := slices.Equal(client.object().ClientSpec().CIDRs, harmlessCIDRs(st, client.object()))
-	return hasOnlyHarmlessCIDRs && (st.GroupOffersClient(p) || client.isNeededIn(st))
+	return hasOnlyHarmlessCIDRs && (st.GroupOffersClient(p) || client.isNeededIn(st) || find.needsClients(st.WithoutCaches(), p))
 }
 
-// BlocksClient reports whether c, a change that leads to next, leaves the blocked client that a deletion by name would.
-func BlocksClient(next *state.State, c state.Change) bool {
-	switch {
-	case c.New == nil || !IsBlockedClient(next, c.Path):
-		return false
-	case next.GroupOffersClient(c.Path) && intent.IsSameEncoded(c.New.Spec, blockedGroupClient(c.Path)):
-		return true
+// needsClients reports whether st may admit more without clients.
+func (find GainFinder) needsClients(st *state.State, clients ...intent.Path) bool {
+	tx := begin(st, st.Time())
+	tx.findGains = find
+	for _, p := range clients {
+		tx.deleteTree(p)
 	}
-	return c.Old != nil && intent.IsSameEncoded(c.New.Spec, new(blockedSpec(next, c.Old)))
+	tx.writeLimits(nil)
+	return tx.gainsSince(st).IsPossible()
 }
 
-// harmlessCIDRs returns those of a client's addresses that admit nobody new in st while the client has no ALLOW rule. A sidecar
-// refuses such a plaintext client, but an ingress gateway or a NetworkPolicy admits the addresses regardless of rules.
+// harmlessCIDRs returns those of a client's addresses that admit nobody in st while the client has no ALLOW rule. That is all of
+// them, unless the service is open and has no proxy: its NetworkPolicy then ignores the rules.
 func harmlessCIDRs(st *state.State, client *intent.Object) []string {
-	service, spec := st.Get(client.Path.Service()).ServiceSpec(), client.ClientSpec()
-	if service.HasSidecar() && spec.Plaintext {
-		return spec.CIDRs
+	if service := st.Get(client.Path.Service()); service.ServiceSpec().HasSidecar() || intent.RestrictsCallers(service) {
+		return client.ClientSpec().CIDRs
 	}
-	return topology.SharedCIDRs(st, client)
+	return nil
 }
 
 // isNeededIn reports whether a route in st names c, or whether c has DENY rules for callers that something else in st may admit.
@@ -72,20 +74,45 @@ func clientsDeletedByName(ops []intent.Op) (clients []intent.Path) {
 
 // blockDeletedClients stores a blocked client in place of each client whose deletion by name would widen access.
 func (tx *txn) blockDeletedClients(ops []intent.Op) {
+	var removed []intent.Path
 	for _, p := range clientsDeletedByName(ops) {
-		deleted := clientVersion{tx.base, p}
-		isNeeded := deleted.isNeededIn(tx.next)
-		switch {
-		case !isNeeded && !tx.next.IsInherited(p):
-		case IsBlockedClient(tx.base, p):
-			tx.copyClient(p, deleted)
-			tx.heldDeletions = append(tx.heldDeletions, deleted.object()) // a rollout may hold a version that allows calls
-		case isNeeded:
-			tx.putWithoutAllowRules(deleted)
-		default:
+		switch deleted := (clientVersion{tx.base, p}); {
+		case deleted.isNeededIn(tx.next), tx.next.IsInherited(p) && tx.base.Stored(p) != nil:
+			tx.keepBlocked(deleted)
+		case tx.next.IsInherited(p):
 			tx.applyPut(intent.PutOp(p, blockedGroupClient(p)), nil)
+		case deleted.exists() && tx.next.Get(p.Service()) != nil:
+			removed = append(removed, p)
 		}
 	}
+	if len(removed) == 0 {
+		return
+	}
+
+	blocked := tx.beginOn(tx.Snapshot())
+	for _, p := range removed {
+		blocked.putWithoutAllowRules(clientVersion{tx.base, p})
+	}
+	if !tx.findGains.needsClients(blocked.Snapshot(), removed...) {
+		return
+	}
+	for i, p := range removed {
+		if i >= maxSingleChecks || tx.findGains.needsClients(blocked.Snapshot(), p) {
+			tx.keepBlocked(clientVersion{tx.base, p})
+		} else {
+			blocked.deleteTree(p)
+		}
+	}
+}
+
+// keepBlocked stores a deleted client again, without its access.
+func (tx *txn) keepBlocked(deleted clientVersion) {
+	if !IsBlockedClient(tx.base, deleted.path, tx.findGains) {
+		tx.putWithoutAllowRules(deleted)
+		return
+	}
+	tx.copyClient(deleted.path, deleted)
+	tx.heldDeletions = append(tx.heldDeletions, deleted.object()) // a rollout may hold a version that allows calls
 }
 
 // putWithoutAllowRules stores a deleted client again, with its identity and its DENY rules.

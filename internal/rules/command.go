@@ -49,6 +49,8 @@ type Command struct {
 
 	// HealthProblems returns the hashes of the current problems, for a rollout that has just started a step. It may be nil.
 	HealthProblems func(*intent.RolloutSpec) []uint32
+	// FindGains lets the generated policies veto a revocation. It must be set for a user's transaction.
+	FindGains GainFinder
 
 	Control         *RolloutControl
 	Quarantine      *QuarantineChange

@@ -42,6 +42,8 @@ type Decision struct {
 	// Unreached is set for any other command with a [RolloutPlan]. It is the State that clusters keep until the
 	// rollout reaches them.
 	Unreached *state.State
+	// Held lists the paths at which Unreached differs from Next, and RevokedFirst the clients that have lost access in both.
+	Held, RevokedFirst []intent.Path
 }
 
 // Decide evaluates a command. If the command is rejected, the error is an [intent.Error]. The result
@@ -65,6 +67,7 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	tx := begin(st, c.At)
 	d := &Decision{}
 	tx.healthProblems = c.HealthProblems
+	tx.findGains = c.FindGains
 	switch {
 	case c.Kind == Acknowledge:
 		return decideAcknowledgments(st, c)
@@ -199,6 +202,7 @@ type txn struct {
 
 	heldDeletions  []*intent.Object                   // deleted objects that can be in effect only where they are held
 	healthProblems func(*intent.RolloutSpec) []uint32 // Command.HealthProblems
+	findGains      GainFinder                         // Command.FindGains
 	knownMatchKeys map[*intent.Object][]string        // cached per route, because each route is compared with all others
 
 	wantedVIPs    map[intent.Path]v1.VIP // addresses that new intents had in an export or a backup
@@ -265,7 +269,7 @@ func (tx *txn) applyTransaction(c Command, d *Decision) error {
 	}
 
 	changes := tx.changesInGroups()
-	otherChanges := WithoutRevocations(tx.base, tx.next, changes)
+	otherChanges := tx.withoutRevocations(c.Ops, changes)
 	doesMore := len(otherChanges) > 0 || slices.ContainsFunc(tx.heldDeletions, isMoreThanAccess)
 	if !doesMore {
 		d.RevokesInGroups = len(changes)+len(tx.heldDeletions) > 0

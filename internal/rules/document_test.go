@@ -318,8 +318,8 @@ func TestDocumentSizeLimit(t *testing.T) {
 	mustApply(t, over, transaction(revokeOp("small"), serviceOp("other")))
 
 	// An abort may exceed it too.
-	shrunk := mustApply(t, over, inWaves(revokeOp("b"), serviceOp("other")))
-	if aborted := mustApply(t, shrunk, act(shrunk, waves.Abort)); aborted.Get(large("b").Path) == nil {
+	shrunk := mustApply(t, over, inWaves(clientOp("b", intent.ClientSpec{ServiceAccount: "other"})))
+	if aborted := mustApply(t, shrunk, act(shrunk, waves.Abort)); len(aborted.Get(large("b").Path).Metadata.Annotations) == 0 {
 		t.Error("the abort has not restored the client")
 	}
 }

@@ -70,6 +70,14 @@ func describeEdits(previous, current *intent.Object) (edits intent.Edits) {
 	return edits
 }
 
+// describeEntry returns the edits that only this version of a client or rule contains. Nil stands for its absence.
+func describeEntry(o *intent.Object) intent.Edits {
+	if o == nil {
+		return intent.Edits{Removed: []uint64{xxhash.Sum64String(wholeObject)}}
+	}
+	return describeEdits(nil, o)
+}
+
 // editsIn returns the hashes of the edits that o contains. o may be nil.
 func editsIn(o *intent.Object, edits intent.Edits) []uint64 {
 	present := sets.New[uint64]()

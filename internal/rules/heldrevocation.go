@@ -21,7 +21,8 @@ type heldRevocation struct {
 // apply repeats changes, which must only revoke access. deleted lists the clients and rules that were deleted by name,
 // and that are in effect only where rollouts hold them.
 func (r heldRevocation) apply(changes []state.Change, deleted []*intent.Object) {
-	var clients []intent.Path
+	start := r.held.Snapshot()
+	var clients, restricted []intent.Path
 	for _, c := range changes {
 		heldVersion, isHeld := r.hold.Version(c.Path)
 		switch {
@@ -41,16 +42,51 @@ func (r heldRevocation) apply(changes []state.Change, deleted []*intent.Object) 
 	for _, revoked := range slices.Compact(clients) {
 		for _, p := range append(r.formerNames(revoked), revoked) {
 			r.restrict(p, revoked)
+			restricted = append(restricted, p)
 		}
 	}
 	for _, o := range deleted {
 		if o.Kind() == intent.KindClient {
 			r.restrict(o.Path, o.Path)
+			restricted = append(restricted, o.Path)
 		} else {
 			r.held.deleteTree(o.Path)
 		}
 	}
 	r.held.writeLimits(nil)
+
+	// The revocation must not fail, so a client whose narrowing opens a call here may make none.
+	if r.blockRemovedClients(start, restricted).IsFound() {
+		for _, p := range restricted {
+			r.block(clientVersion{start, p})
+		}
+	}
+}
+
+// blockRemovedClients blocks those of clients that allow nothing, if the held State may otherwise admit more than start. It returns
+// the gains that remain.
+func (r heldRevocation) blockRemovedClients(start *state.State, clients []intent.Path) Gains {
+	if gains := r.held.gainsSince(start); !gains.IsPossible() {
+		return gains
+	}
+	for _, p := range clients {
+		if len(clientVersion{r.held.next, p}.rules(v1.Allow)) == 0 {
+			r.block(clientVersion{start, p})
+		}
+	}
+	return r.held.gainsSince(start)
+}
+
+// block holds the original client without ALLOW rules, and with the DENY rules of both of its versions.
+func (r heldRevocation) block(original clientVersion) {
+	if original.exists() {
+		denials := uniteRules(original.rules(v1.Deny), clientVersion{r.held.next, original.path}.rules(v1.Deny))
+		r.held.putClient(original, blockedSpec(r.held.next, original.object()), denials)
+	}
+}
+
+func uniteRules(rules, more []*v1.ClientRuleSpec) []*v1.ClientRuleSpec {
+	return append(rules, slices.DeleteFunc(more, func(rule *v1.ClientRuleSpec) bool { return containsRule(rules, rule) })...)
 }
 
 // narrowedClients returns the clients in a group that have lost access, including the inherited clients.
@@ -118,12 +154,7 @@ func (r heldRevocation) restrict(p, revoked intent.Path) {
 	}
 
 	callers, hasCallers := r.remainingCallers(original, limit)
-	denials := original.rules(v1.Deny)
-	for _, rule := range limit.rules(v1.Deny) {
-		if !containsRule(denials, rule) {
-			denials = append(denials, rule)
-		}
-	}
+	denials := uniteRules(original.rules(v1.Deny), limit.rules(v1.Deny))
 	rules := denials
 	if hasCallers {
 		rules = append(original.commonRules(original.outsideRules(), limit.outsideRules()), denials...)
@@ -132,7 +163,7 @@ func (r heldRevocation) restrict(p, revoked intent.Path) {
 
 	// One client can't allow calls for fewer callers than it denies calls for, so it then allows none.
 	if result.mayLiftDenial(original) {
-		r.held.putClient(original, blockedSpec(r.held.next, original.object()), denials)
+		r.block(original)
 	}
 }
 

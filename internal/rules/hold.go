@@ -24,6 +24,15 @@ func versionsOf(h *intent.Hold) versions {
 	return out
 }
 
+// newVersions returns the versions that changes store.
+func newVersions(changes []state.Change) versions {
+	out := make(versions, len(changes))
+	for _, c := range changes {
+		out[c.Path] = c.New
+	}
+	return out
+}
+
 // CanHold reports whether some clusters can keep the old version of an object while others receive the new version. That
 // is true for groups and for the objects in them.
 func CanHold(c state.Change) bool { return c.Path.Group() != "" }
@@ -134,14 +143,9 @@ func (tx *txn) affectedRollouts(c Command, changes []state.Change) []*intent.Obj
 // repeatIn returns a transaction that applies changes to the held State of rollout o. If isRevoking is false, the changes
 // must not affect the content of the rollout's groups.
 func (tx *txn) repeatIn(o *intent.Object, changes []state.Change, isRevoking bool) *txn {
-	held := begin(tx.base.WithHold(o), tx.at)
-	copies := versions{}
-	for _, c := range changes {
-		if !CanHold(c) || (changesContent(c) && !isRevoking) {
-			copies[c.Path] = c.New
-		}
-	}
-	held.replaceObjects(copies)
+	held := tx.beginOn(tx.base.WithHold(o))
+	isSkipped := func(c state.Change) bool { return CanHold(c) && (isRevoking || !changesContent(c)) }
+	held.replaceObjects(newVersions(slices.DeleteFunc(slices.Clone(changes), isSkipped)))
 	if isRevoking {
 		revocation := heldRevocation{before: tx.base, after: tx.next, hold: o.RolloutSpec().Hold, held: held}
 		revocation.apply(tx.changesInGroups(), tx.heldDeletions)

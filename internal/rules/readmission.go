@@ -46,7 +46,7 @@ func Readmissions(old, next *state.State, changes []state.Change) (undone []stat
 // isNewClient reports whether the client at p in next is more than an edit of a client that already has access in old.
 func isNewClient(old, next *state.State, p intent.Path) bool {
 	replacesInherited := old.IsInherited(p) && !next.IsInherited(p)
-	return clientVersion{old, p}.allowsNothing() || replacesInherited || callOf(old, p) != callOf(next, p)
+	return len(clientVersion{old, p}.rules(v1.Allow)) == 0 || replacesInherited || callOf(old, p) != callOf(next, p)
 }
 
 // recordRevocations adds to the outcome what a transaction means for the revocations that apply sets remember.

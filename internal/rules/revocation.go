@@ -13,7 +13,7 @@ import (
 )
 
 // WithoutRevocations returns the changes from old to next that may do more than remove or narrow declared clients and
-// their rules. The comparison is conservative: a change is kept unless it is certain to allow nothing new.
+// their rules. It compares the documents, so it also covers future clusters. The generated policies have the last word: see [GainFinder].
 func WithoutRevocations(old, next *state.State, changes []state.Change) []state.Change {
 	isNarrowed := map[intent.Path]bool{} // a client is compared once, together with all of its rules
 	return slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool {
@@ -30,6 +30,19 @@ func WithoutRevocations(old, next *state.State, changes []state.Change) []state.
 		}
 		return c.Path.Kind() == intent.KindService && onlyKeepsLimits(old, c)
 	})
+}
+
+// withoutRevocations is like [WithoutRevocations] for the changes that ops have made in groups. If they all look like revocations,
+// but open a call, it returns them all.
+func (tx *txn) withoutRevocations(ops []intent.Op, changes []state.Change) []state.Change {
+	if len(clientsDeletedByName(ops)) == len(ops) {
+		return nil // see [txn.blockDeletedClients]
+	}
+	others := WithoutRevocations(tx.base, tx.next, changes)
+	if len(others) == 0 && tx.findGains.between(tx.outsideGroups(), tx.Snapshot(), state.ChangedPaths(changes)).IsFound() {
+		return changes
+	}
+	return others
 }
 
 func onlyNarrowsClient(old, next *state.State, client intent.Path) bool {
@@ -124,12 +137,19 @@ func onlyGrantsAccess(o *intent.Object) bool {
 // widensGroupClients reports whether a group-wide client of current may make a call that it may not make according to previous.
 func widensGroupClients(previous, current *intent.Object) bool {
 	return slices.ContainsFunc(current.GroupSpec().Clients, func(client intent.GroupClient) bool {
-		before := groupClient(previous, client.Name)
-		if before == nil || len(client.Allow) == 0 { // even "* *" skips the services without HTTP
-			return before == nil || len(before.Allow) > 0
-		}
-		return len(before.Allow) > 0 && !intent.Covers(groupCalls(before.Allow), groupCalls(client.Allow)...)
+		return widensGroupClient(groupClient(previous, client.Name), &client)
 	})
+}
+
+// widensGroupClient compares two versions of a group-wide client, either of which may be nil.
+func widensGroupClient(before, after *intent.GroupClient) bool {
+	switch {
+	case before == nil || after == nil:
+		return after != nil
+	case len(before.Allow) == 0 || len(after.Allow) == 0: // even "* *" skips the services without HTTP
+		return len(before.Allow) > 0
+	}
+	return !intent.Covers(groupCalls(before.Allow), groupCalls(after.Allow)...)
 }
 
 // groupClient returns the group-wide client with the given name, or nil.

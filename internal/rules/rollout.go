@@ -2,7 +2,10 @@ package rules
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -40,13 +43,18 @@ const (
 	maxRolloutBytes   = 3 << 20
 )
 
-// startRollout holds the versions that the transaction has replaced.
+// startRollout holds the versions that the transaction has replaced, without the access that it revokes.
 func (tx *txn) startRollout(c Command, d *Decision) (err error) {
 	changes := tx.Changes()
 	held := versions{}
 	for _, change := range changes {
 		held[change.Path] = change.Old
 	}
+	revoked, clients := tx.revokingPart(tx.outsideGroups(), tx.Snapshot(), tx.changesInGroups())
+	clients = append(clients, revoked.copyEarlierEnds(changes)...)
+	maps.Copy(held, newVersions(revoked.Changes()))
+	d.RevokedFirst = slices.Compact(slices.Sorted(slices.Values(clients)))
+
 	r := intent.RolloutSpec{
 		Strategy: c.Rollout.Strategy,
 		Progress: waves.Progress{Steps: c.Rollout.Steps},
@@ -60,14 +68,15 @@ func (tx *txn) startRollout(c Command, d *Decision) (err error) {
 		return err
 	}
 
-	if len(r.Hold.Versions) > 0 && len(r.Progress.Steps) > 0 {
+	d.Held = r.Hold.Paths()
+	if len(d.Held) > 0 && len(r.Progress.Steps) > 0 {
 		d.Rollout = intent.RolloutPath(tx.revision)
 	}
 	if d.Unreached, err = tx.checkUnreached(r.Hold, changes); err != nil || d.Rollout == "" {
 		return err
 	}
 
-	for _, p := range r.Hold.Paths() {
+	for _, p := range withRevokedEntries(d.Held, changes) {
 		change := intent.RolloutChange{Method: intent.Put, Path: p}
 		if tx.next.Stored(p) == nil {
 			change.Method = intent.Delete
@@ -82,6 +91,20 @@ func (tx *txn) startRollout(c Command, d *Decision) (err error) {
 		return err
 	}
 	return tx.moveRollout(d.Rollout, r, waves.Event{Action: waves.Start, By: c.By})
+}
+
+// withRevokedEntries returns the held paths, and the paths of the other changed clients and rules in their documents, in order.
+func withRevokedEntries(held []intent.Path, changes []state.Change) []intent.Path {
+	paths, documents := sets.New(held...), sets.New[intent.Path]()
+	for _, p := range held {
+		documents.Insert(p.Document())
+	}
+	for _, c := range changes {
+		if clientOf(c.Path) != "" && changesContent(c) && documents.Has(c.Path.Document()) {
+			paths.Insert(c.Path)
+		}
+	}
+	return sets.List(paths)
 }
 
 // checkUnreached returns the State of the clusters that a new rollout has not reached. It validates the changes that
@@ -114,7 +137,7 @@ func addKnownProblems(r *intent.RolloutSpec, hashes []uint32) {
 func checkRolloutSize(r *intent.RolloutSpec, held, stored *state.State) error {
 	aborted := *r
 	aborted.Hold = &intent.Hold{Keys: r.Hold.Keys}
-	aborted.Aborted = abortedEdits(held, stored, r.Hold.Paths())
+	aborted.Aborted = abortedEdits(held, stored, r.Paths(), r.Hold)
 	for _, p := range r.Hold.Paths() {
 		aborted.Hold.Versions = append(aborted.Hold.Versions, intent.HeldVersion{Path: p, Object: stored.Stored(p)})
 	}
@@ -174,7 +197,7 @@ func (tx *txn) controlRollout(c Command) error {
 			return err
 		}
 		if control.Action == waves.Abort {
-			r.Aborted = abortedEdits(tx.next, tx.base, r.Hold.Paths())
+			r.Aborted = abortedEdits(tx.next, tx.base, r.Paths(), r.Hold)
 		}
 	case waves.Pause, waves.Resume:
 		addKnownProblems(&r, control.Accepted)

@@ -142,7 +142,9 @@ func TestRevocationKeepsHeldDenial(t *testing.T) {
 	} {
 		a, b := client("a", test.all), client("b", test.all)
 		s := mustApply(t, seededState(t), transaction(service, a, deny, b))
-		s = mustApply(t, s, inWaves(deleteOp(deny.Path), deleteOp(b.Path)))
+		moved := b // b stays held, because the rollout also grants something to its app
+		moved.Path = serviceOp("y").Path + "/clients/b"
+		s = mustApply(t, s, inWaves(deleteOp(deny.Path), deleteOp(b.Path), serviceOp("y"), moved))
 		held := clientVersion{mustApply(t, s, transaction(client("a", test.some))).BeforeRollouts(), a.Path}
 
 		want := *a.Object.ClientSpec()

@@ -63,7 +63,7 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 		}
 		return nil, intent.Deleted, tx.delete(op, old)
 	}
-	if op.Method == intent.Create && IsBlockedClient(tx.next, op.Path) { // the caller may have deleted it
+	if op.Method == intent.Create && IsBlockedClient(tx.next, op.Path, tx.findGains) { // the caller may have deleted it
 		tx.deleteTree(op.Path)
 		old = nil
 	}
@@ -236,7 +236,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	}
 	var below []*intent.Object
 	for o := range tx.next.Children(op.Path) {
-		if !op.Cascade && o.Kind() != intent.KindGeneratorResult && !IsBlockedClient(tx.next, o.Path) {
+		if !op.Cascade && o.Kind() != intent.KindGeneratorResult && !IsBlockedClient(tx.next, o.Path, tx.findGains) {
 			return intent.Errorf(intent.Conflict,
 				"the object still has children, such as %s: delete them first, or delete everything with --cascade or ?cascade=true",
 				document.Mention(o.Path))

@@ -76,12 +76,10 @@ const maxOutcomeBytes = 256 << 20
 
 // Encode returns the outcome as a log entry for a store at a format: one byte for the format, followed by CBOR.
 // The reports of several clusters are compressed together with S2, because similar clusters report nearly the same.
-// The error is an [intent.Error] of kind Conflict if the outcome uses a field that the format lacks.
+// It can fail like [Outcome.CheckFields].
 func (o *Outcome) Encode(f intent.Format) ([]byte, error) {
-	if f < NewestFormat {
-		if err := fieldsByFormat()[f].check(o); err != nil {
-			return nil, err
-		}
+	if err := o.CheckFields(f); err != nil {
+		return nil, err
 	}
 	data, err := intent.CBOREncoding.Marshal(o)
 	if err != nil {

@@ -37,8 +37,15 @@ var fieldsByFormat = sync.OnceValue(func() map[intent.Format]fieldSet {
 	return all
 })
 
-// check returns an [intent.Error] of kind Conflict if o uses a field that is not in the set. A member that doesn't know
+// CheckFields returns an [intent.Error] of kind Conflict if o uses a field that format f lacks. A member that doesn't know
 // the field would stop at this log entry.
+func (o *Outcome) CheckFields(f intent.Format) error {
+	if f >= NewestFormat {
+		return nil
+	}
+	return fieldsByFormat()[f].check(o)
+}
+
 func (s fieldSet) check(o *Outcome) error {
 	unknown := s.firstUnknown("outcome", reflect.ValueOf(o))
 	if unknown == "" {
@@ -46,7 +53,7 @@ func (s fieldSet) check(o *Outcome) error {
 	}
 	return intent.Errorf(intent.Conflict,
 		"%s can't be stored until all of the hub's nodes are upgraded: finish the upgrade, or omit the field; `meshwright admin members` lists the nodes",
-		unknown)
+		strings.Replace(unknown, ".anyTargetPort", ".targetPort: any", 1)) // as a document writes it
 }
 
 // firstUnknown returns the name of the first encoded field within v that is not in the set, or "". name is v's own name.

@@ -49,7 +49,7 @@ func TestAdmitAgreesWithEnvoy(t *testing.T) {
 		e := edit{seed: seed, old: g.Policies()}
 		e.next = g.Edit(e.old)
 		for _, sides := range [][2][]admit.Object{{e.old, e.next}, {e.next, e.old}} {
-			call, isCertain := admit.Gain(sides[0], sides[1], cluster) // if it is certain, the two verdicts differ
+			call, isCertain := admit.Gain(sides[0], sides[1], cluster, new(admit.Budget)) // if it is certain, the two verdicts differ
 			if !isCertain {
 				t.Fatalf("RAPID_SEED=%d: the gain %v is not certain", seed, call)
 			}

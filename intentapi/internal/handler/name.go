@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/abbrev"
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -196,15 +195,6 @@ func listNames(found []response.FoundObject, limit int) (names []string) {
 		names = append(names[:limit], "others")
 	}
 	return names
-}
-
-// JoinNames names the first objects of paths, and counts the others.
-func JoinNames(paths []intent.Path, most int) string {
-	names := make([]string, len(paths))
-	for i, p := range paths {
-		names[i] = document.Name(p)
-	}
-	return strings.Join(abbrev.List(names, most, ""), ", ")
 }
 
 // HasIntent reports whether the intent at p exists or, if p is a project, whether the project contains any

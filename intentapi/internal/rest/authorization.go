@@ -30,12 +30,25 @@ func (r *Request) require(st *state.State, needed intent.RoleRequirement) error 
 	if r.Caller.HasRole(st, needed) {
 		return nil
 	}
-	rejection := intent.MissingRole(r.Caller.Name, needed)
+	rejection := r.MissingRole(st, needed)
 	if slices.Contains(needed.Roles, v1.Installer) && st.IsShutOut(intent.ParseClusterName(needed.Cluster)) {
 		rejection.Detail += ", and the roles of a quarantined or retired cluster are not in effect"
 	}
 	if r.Caller.Warning != "" {
 		rejection.Detail += "; " + r.Caller.Warning
+	}
+	return rejection
+}
+
+// MissingRole returns the rejection of the caller for lack of a role. An approver may think that approving needs none.
+func (r *Request) MissingRole(st *state.State, needed intent.RoleRequirement) *intent.Error {
+	rejection := intent.MissingRole(r.Caller.Name, needed)
+	isForWriting := slices.Contains(needed.Roles, v1.Editor) && !slices.Contains(needed.Roles, v1.Viewer)
+	for project := range st.List(intent.KindProject, "") {
+		if isForWriting && project.ProjectSpec().HasApprover(r.Caller.Name, r.Caller.Groups) {
+			rejection.Detail += "; an approver applies the change, and so needs the editor role too"
+			break
+		}
 	}
 	return rejection
 }

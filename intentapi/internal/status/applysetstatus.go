@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/handler"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -144,7 +145,7 @@ func describeDrift(drifted []response.DriftedDocument) string {
 	for _, d := range drifted {
 		paths = append(paths, d.Path)
 	}
-	return "changed since the last apply: " + handler.JoinNames(paths, most)
+	return "changed since the last apply: " + pipeline.JoinNames(paths, most)
 }
 
 // rolloutOfSet returns the active rollout that holds one of the set's documents or pending deletions, or else the

@@ -14,12 +14,13 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/handler"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // lastBlocking returns the change that has left the client at p with `allow: []` in place of a deletion. It returns nil if p is
 // not a blocked client, or if the history doesn't have the change.
 func lastBlocking(st *state.State, p intent.Path) *state.HistoryEntry {
-	if !rules.IsBlockedClient(st, p) {
+	if !rules.IsBlockedClient(st, p, guard.FindGains) {
 		return nil
 	}
 	for e := range st.HistoryOf(p.Service()) {

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/intentapi/internal/handler"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -61,7 +61,7 @@ func describeUnplaced(st *state.State, unplaced []intent.Path) string {
 	if len(unplaced) == 1 {
 		return document.Name(first.Path) + " is in effect on no cluster, because " + cause
 	}
-	return handler.JoinNames(unplaced, most) + " are in effect on no cluster, the first because " + cause
+	return pipeline.JoinNames(unplaced, most) + " are in effect on no cluster, the first because " + cause
 }
 
 // explainMissingClusters says why an app of a group runs on no cluster, and what to do.

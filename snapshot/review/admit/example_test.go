@@ -26,7 +26,7 @@ func Example() {
 	} {
 		fmt.Printf("%v: %s\n", &call, call.Verdict(before, cluster))
 	}
-	fmt.Println(admit.Gain(before, after, cluster))
+	fmt.Println(admit.Gain(before, after, cluster, new(admit.Budget)))
 
 	// Output:
 	// GET /items/7 to port 8080 from c.example/ns/shop/sa/web: allowed

@@ -12,14 +12,14 @@ import (
 )
 
 // Gain returns a call that the policies next admit and the policies old refuse, or nil if there is none. All policies select
-// the same pods on cluster. Its work depends on the rules that differ, and is limited.
+// the same pods on cluster. Its work depends on the rules that differ, and is charged to budget.
 //
 // If isCertain is false and there is a call, whether it is gained depends on something unknown: an external authorizer, a
 // doubtful policy, Istio's release, or a NetworkPolicy in front of the proxy. If there is no call, Gain could not rule one out,
-// because the RequestAuthentications or the path filters differ, a policy of another kind is doubtful, or the search took too long.
-func Gain(old, next []Object, cluster *v1.ClusterSpec) (call *Call, isCertain bool) {
-	s := search{budget: maxWork}
-	if !s.budget.spend(termCost * countTerms(slices.Concat(old, next))) {
+// because the RequestAuthentications or the path filters differ, a policy of another kind is doubtful, or the budget is spent.
+func Gain(old, next []Object, cluster *v1.ClusterSpec, budget *Budget) (call *Call, isCertain bool) {
+	s := search{budget: budget}
+	if !budget.spend(termCost * countTerms(slices.Concat(old, next))) {
 		return nil, false
 	}
 	admitted := proxyFilter(next, cluster)
@@ -28,7 +28,7 @@ func Gain(old, next []Object, cluster *v1.ClusterSpec) (call *Call, isCertain bo
 		found = s.findGain(filter{allow: NewNetwork(old).terms}, filter{allow: NewNetwork(next).terms})
 	}
 	if found == nil {
-		return nil, s.budget > 0 && describesAll(old, next, admitted)
+		return nil, budget.isLeft() && describesAll(old, next, admitted)
 	}
 
 	call = newCall(found)
@@ -45,26 +45,29 @@ func describesAll(old, next []Object, admitted filter) bool {
 		(areEqual(resource.EnvoyFilter) || !admitted.tests(pathKey))
 }
 
-// A budget is the work that a search may still do, in patterns that it can match.
-type budget int
+// A Budget limits the work of all searches that share it. The zero value is a full budget.
+type Budget struct{ spent int }
 
+// Work is counted in matches of a plain pattern.
 const (
-	maxWork  budget = 20_000_000 // takes about half a second
-	termCost        = 100        // of building and hashing one term
-	globCost        = 100        // of matching a pattern that is not plain
+	maxWork  = 20_000_000 // takes about half a second
+	termCost = 100        // of building and hashing one term
+	globCost = 100        // of matching a pattern that is not plain
 )
 
+func (b *Budget) isLeft() bool { return b.spent < maxWork }
+
 // spend reports whether any of the budget is left after work.
-func (b *budget) spend(work int) bool {
-	*b -= budget(work)
-	return *b > 0
+func (b *Budget) spend(work int) bool {
+	b.spent += work
+	return b.isLeft()
 }
 
 // A search looks for a call that matches some terms and avoids others. It starts with any call. While a term stands in the way,
 // it tries each condition that would settle that term, and changes the call to meet it. A settled term stays settled, so the
 // search ends, and it tries every alternative, so it misses no call.
 type search struct {
-	budget   budget
+	budget   *Budget
 	required [][]term // the call must match a term in each list
 	avoided  []term
 }

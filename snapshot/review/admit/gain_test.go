@@ -64,7 +64,7 @@ func network(rules string) string { return "NetworkPolicy {podSelector: {}, ingr
 
 func describeGain(old, next []admit.Object) string {
 	text := "nothing"
-	call, isCertain := admit.Gain(old, next, cluster)
+	call, isCertain := admit.Gain(old, next, cluster, new(admit.Budget))
 	if call != nil {
 		text = call.String()
 	}
@@ -174,7 +174,7 @@ func TestGainAgreesWithVerdicts(t *testing.T) {
 		g := admittest.NewGenerator(seed, "shop")
 		old := g.Policies()
 		next := g.Edit(old)
-		call, isCertain := admit.Gain(old, next, cluster)
+		call, isCertain := admit.Gain(old, next, cluster, new(admit.Budget))
 		if !isCertain { // Gain has asked for the verdicts of its call
 			t.Fatalf("RAPID_SEED=%d: the result %v is not certain", seed, call)
 		}
@@ -253,12 +253,12 @@ func BenchmarkGain(b *testing.B) {
 		narrow := policies(allow(strings.Join(append(rules, rule(clients, "/items/{*}/price")), ", ")))
 		b.Run(fmt.Sprint(clients, " clients/narrowed"), func(b *testing.B) {
 			for b.Loop() {
-				admit.Gain(wide, narrow, cluster)
+				admit.Gain(wide, narrow, cluster, new(admit.Budget))
 			}
 		})
 		b.Run(fmt.Sprint(clients, " clients/widened"), func(b *testing.B) {
 			for b.Loop() {
-				admit.Gain(narrow, wide, cluster)
+				admit.Gain(narrow, wide, cluster, new(admit.Budget))
 			}
 		})
 	}

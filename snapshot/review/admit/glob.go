@@ -119,7 +119,7 @@ func (a automaton) distinctBytes(positions []int) []byte {
 
 // findText returns a shortest text that matches a glob in each list of required, and none of excluded. It is a breadth-first
 // search through the states of their automaton, and gives up when b is spent.
-func findText(required [][]glob, excluded []glob, b *budget) (text string, isFound bool) {
+func findText(required [][]glob, excluded []glob, b *Budget) (text string, isFound bool) {
 	var a automaton
 	var start, listAt []int // listAt has the index of each position's list
 	for list, globs := range append(slices.Clip(required), excluded) {

@@ -101,7 +101,7 @@ func (s *search) findValue(attribute string, required, excluded term) (value str
 		if !slices.ContainsFunc(all, fails) && (!hasForm || form.matches(value)) {
 			return value, true
 		}
-		if s.budget <= 0 {
+		if !s.budget.isLeft() {
 			return "", false
 		}
 	}
@@ -121,7 +121,7 @@ func (s *search) findValue(attribute string, required, excluded term) (value str
 		}
 		wanted = append(wanted, s.globsOf(c))
 	}
-	return findText(wanted, s.globsOf(excluded...), &s.budget)
+	return findText(wanted, s.globsOf(excluded...), s.budget)
 }
 
 // isExact reports whether pattern matches only its own text.

@@ -37,11 +37,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		switch {
 		case next.state.IsInherited(path) && !p.state.IsInherited(path):
 			if next.allowsMoreThan(p, path) {
-				out = append(out, loss{
-					about:   path,
-					opening: name + " would be inherited from the group, and could make more calls to",
-					closing: " (to refuse its calls, declare it with allow: [])",
-				})
+				out = append(out, inheritanceLoss(path))
 			}
 		case !hadGrant && slices.ContainsFunc(after.Origins, isNew):
 		case wasRestricted() && !topology.HasAllowList(next.state, next.state.Get(path)):
@@ -77,18 +73,21 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 	return out
 }
 
+func inheritanceLoss(client intent.Path) loss {
+	return loss{
+		about:   client,
+		opening: "client " + client.Name() + " would be inherited from the group, and could make more calls to",
+		closing: " (to refuse its calls, declare it with allow: [])",
+	}
+}
+
 // allowsMoreThan reports whether p allows a client to make requests that old does not allow.
 func (p *protection) allowsMoreThan(old *protection, client intent.Path) bool {
 	policiesIn := func(p *protection) []admit.Object {
 		allows := p.withAction(security.AuthorizationPolicy_ALLOW)
-		return slices.DeleteFunc(allows, func(o admit.Object) bool { return clientOf(o) != client })
+		return append(slices.DeleteFunc(allows, func(o admit.Object) bool { return clientOf(o) != client }), allowNothing)
 	}
-	for _, after := range policiesIn(p) {
-		if !slices.ContainsFunc(policiesIn(old), func(before admit.Object) bool { return admit.MatchesAll(before, after, old.ports()) }) {
-			return true
-		}
-	}
-	return false
+	return p.mayGain(policiesIn(old), policiesIn(p))
 }
 
 // dropsScope reports whether a service loses a scope that is narrower than the default can be.

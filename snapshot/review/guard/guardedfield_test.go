@@ -101,7 +101,8 @@ func decideFleet(t *testing.T, before, after []map[string]any) (d *diff.Diff, is
 	}
 	store := fleettest.NewMemoryStore()
 	store.MustApply(t, traffictest.FleetOps(t, store, before)...)
-	decision, err := rules.Decide(store.State(), rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: traffictest.FleetOps(t, store, after)})
+	command := rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: traffictest.FleetOps(t, store, after), FindGains: FindGains}
+	decision, err := rules.Decide(store.State(), command)
 	if errors.As(err, new(*intent.Error)) {
 		return nil, false
 	} else if err != nil {
@@ -132,7 +133,6 @@ func newClusterView(d *diff.Diff, st *state.State, cluster intent.Path) clusterV
 // Unlike the guard, it reads the generated objects. Routes don't count, because a caller can bypass its own proxy.
 func findOpenings(d *diff.Diff) string {
 	var found []string
-	callers := possibleCallers(d.Old, d.New)
 	for cluster := range d.Old.List(intent.KindCluster, "") {
 		if cluster.IsShutOut() || d.New.Get(cluster.Path).IsShutOut() { // it keeps its last configuration
 			continue
@@ -140,9 +140,16 @@ func findOpenings(d *diff.Diff) string {
 		before, after := newClusterView(d, d.Old, cluster.Path), newClusterView(d, d.New, cluster.Path)
 		for service := range d.Old.List(intent.KindService, "") {
 			hasWaypoint := plan.WaypointOf(d.Old, service, cluster) != "" // its policies select no pods, and equal a sidecar's
+			if next := d.New.Get(service.Path); next != nil && after.record != nil {
+				hasWaypoint = hasWaypoint || plan.WaypointOf(d.New, next, after.record) != ""
+			}
 			if sorted.Contains(topology.ServerClusters(d.Old, service), cluster.Path) && !hasWaypoint {
 				pods := &target{namespace: d.Old.Namespace(service.Path), labels: intent.LabelPairs(d.Old.PodLabels(service))}
-				found = append(found, podOpenings(before.selecting(pods), after.selecting(pods), callers)...)
+				old, next := before.selecting(pods), after.selecting(pods)
+				if intent.KeepsAllowPolicy(service) {
+					old.objects, next.objects = append(old.objects, allowAll), append(next.objects, allowAll)
+				}
+				found = append(found, podOpenings(old, next)...)
 				found = append(found, gatewayOpenings(before, after, service.Path)...)
 			}
 		}
@@ -154,25 +161,6 @@ func findOpenings(d *diff.Diff) string {
 	return found[0]
 }
 
-// possibleCallers returns a caller without an identity, and the identities that the changes mention.
-func possibleCallers(states ...*state.State) []admit.Identity {
-	domains := sets.New("stranger.example")
-	for _, st := range states {
-		for cluster := range st.List(intent.KindCluster, "") {
-			domains.Insert(cluster.ClusterSpec().TrustDomain)
-		}
-	}
-	callers := []admit.Identity{{}}
-	for _, domain := range sets.List(domains) {
-		for _, name := range strings.Fields(`shop/catalog shop/prices shop/db shop/site shop/frontend shop/admin shop/web shop/cat shop/stranger
-			ops/frontend bank/frontend test/frontend store/frontend istio-system/ingress istio-system/other istio-system/stranger`) {
-			namespace, account, _ := strings.Cut(name, "/")
-			callers = append(callers, admit.Identity{TrustDomain: domain, Namespace: namespace, Account: account})
-		}
-	}
-	return callers
-}
-
 // selecting returns the view with only the policies of pods.
 func (v clusterView) selecting(pods *target) clusterView {
 	v.objects = slices.DeleteFunc(slices.Clone(v.objects), func(o admit.Object) bool {
@@ -181,30 +169,11 @@ func (v clusterView) selecting(pods *target) clusterView {
 	return v
 }
 
-// access returns what the view's policies let a caller do at a pod port.
-func (v clusterView) access(id admit.Identity, port int) response.Access {
-	spec := v.record.ClusterSpec()
-	mode, _ := admit.TLSModeAt(v.objects, spec.RootNamespace(), port)
-	if !mode.Accepts(id != admit.Identity{}) {
-		return response.Access{}
-	}
-	e := admit.Evaluation{ID: id, Cluster: spec, Port: port, IsHTTP: true}
-	return e.Evaluate(admit.OfType(v.objects, resource.AuthorizationPolicy))
-}
-
-func podOpenings(before, after clusterView, callers []admit.Identity) (found []string) {
-	if len(admit.OfType(before.objects, resource.NetworkPolicy)) > 0 { // the pods have no proxy
-		if len(after.objects) == 0 {
-			return []string{"pods lose their NetworkPolicy"}
-		}
-		return nil
-	}
-	for _, port := range []int{5432, 7777, 8080, 8081, 9090, 9091, 9102} {
-		for _, id := range callers {
-			if allowsMore(before.access(id, port), after.access(id, port)) {
-				found = append(found, fmt.Sprintf("%q may make more calls to port %d of %s", id, port, before.objects[0].Origins[0].Name()))
-			}
-		}
+func podOpenings(before, after clusterView) (found []string) {
+	cluster := after.record.ClusterSpec()
+	call, _ := admit.Gain(before.objects, after.objects, cluster, new(admit.Budget))
+	if call != nil && call.Verdict(after.objects, cluster) != response.VerdictRefused { // a proxy may replace a NetworkPolicy
+		found = append(found, "this passes: "+call.String())
 	}
 
 	validBefore, validAfter := before.validTokens(), after.validTokens()
@@ -225,23 +194,6 @@ func (v clusterView) validTokens() (rules []*security.JWTRule) {
 		rules = append(rules, o.Spec.(*security.RequestAuthentication).JwtRules...)
 	}
 	return rules
-}
-
-func allowsMore(before, after response.Access) bool {
-	setsOf := func(permissions []response.Permission) (all []intent.CallSet) {
-		for i := range permissions {
-			p := &permissions[i]
-			all = append(all, intent.CallSet{Methods: p.Methods, Paths: p.Paths, Users: p.Users, When: p.When})
-		}
-		return all
-	}
-	if !admit.AllowsAny(&after) {
-		return false
-	}
-	isNoLongerDenied := func(denied intent.CallSet) bool {
-		return !intent.Covers(setsOf(after.Deny), denied) && slices.ContainsFunc(setsOf(after.Allow), denied.MayOverlap)
-	}
-	return !intent.Covers(setsOf(before.Allow), setsOf(after.Allow)...) || slices.ContainsFunc(setsOf(before.Deny), isNoLongerDenied)
 }
 
 // gatewayOpenings compares what the gateways pass on to a service. A kept ALLOW policy may admit all of that.

@@ -4,11 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-	security "istio.io/api/security/v1beta1"
-
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/wording"
@@ -21,18 +17,17 @@ func (p *protection) lossesIn(next *protection) []loss {
 		return []loss{{opening: "the closed namespace would refuse all calls to"}}
 	}
 	next.cluster = cmp.Or(next.cluster, p.cluster)
-	ports := p.ports()
-	out, isWideOpen := p.portLosses(next, ports)
+	out, isWideOpen := p.portLosses(next, p.ports())
 	if !isWideOpen { // otherwise these losses are implied
 		out = slices.Concat(out,
 			p.clientLosses(next), p.serviceLosses(next), p.tokenLosses(next), p.outsideLosses(next), p.ownPolicyLosses(next))
 	}
 	for _, o := range p.policies {
-		if effect := p.lostEffect(o, next, ports); effect != "" && (o.IsRaw() || !isWideOpen) {
-			out = append(out, loss{opening: describePolicy(o) + " would no longer " + effect, about: cmp.Or(o.Unit, clientOf(o))})
+		if effect := lostEffect(o, next); effect != "" && (o.IsRaw() || !isWideOpen) {
+			out = append(out, loss{opening: describePolicy(o) + " would no longer " + effect, about: o.Unit})
 		}
 	}
-	return out
+	return append(out, p.denialLosses(next, isWideOpen)...)
 }
 
 // portLosses returns the ways in which ports become open to callers that no policy mentions. isWideOpen reports
@@ -73,75 +68,15 @@ func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWi
 	return out, isWideOpen
 }
 
-// lostEffect describes the effect of policy o that no policy in next provides, or returns "". It handles the
-// policies that [protection.portLosses] does not evaluate.
-func (p *protection) lostEffect(o admit.Object, next *protection, ports []int) string {
+// lostEffect describes the effect of policy o that no policy in next provides, or returns "". It handles the kinds of policies
+// that decide nothing about a call by themselves.
+func lostEffect(o admit.Object, next *protection) string {
 	others := admit.OfType(next.policies, o.Type.ID)
-	switch o.Type.ID {
-	case resource.RequestAuthentication:
-		if len(others) == 0 {
-			return "validate the tokens of calls to"
-		}
-	case resource.NetworkPolicy:
-		if admit.LimitsEgress(o) && !slices.ContainsFunc(others, admit.LimitsEgress) {
-			return "restrict connections from"
-		}
-	case resource.AuthorizationPolicy:
-		action := admit.ActionOf(o)
-		_, mayCall := next.grants[clientOf(o)]
-		canRefuse := action == security.AuthorizationPolicy_DENY || action == security.AuthorizationPolicy_CUSTOM
-		if !canRefuse {
-			return ""
-		}
-		if !o.IsRaw() && !mayCall {
-			if p.freesCallersOf(o, next, ports) {
-				return "refuse some calls to"
-			}
-			return ""
-		}
-		isSuccessor := func(other admit.Object) bool {
-			if admit.ActionOf(other) != action {
-				return false
-			}
-			hasSameName := other.Namespace == o.Namespace && other.Name == o.Name
-			return proto.Equal(o.Spec, other.Spec) || (hasSameName && admit.MatchesAll(other, o, ports))
-		}
-		isComparable := !o.IsRaw() && slices.Equal(ports, next.ports()) // otherwise the refused calls may arrive at another port
-		if !slices.ContainsFunc(others, isSuccessor) && (!isComparable || next.mayAllowAnyOf(o, ports)) {
-			return "refuse some calls to"
-		}
+	switch {
+	case o.Type.ID == resource.RequestAuthentication && len(others) == 0:
+		return "validate the tokens of calls to"
+	case o.Type.ID == resource.NetworkPolicy && admit.LimitsEgress(o) && !slices.ContainsFunc(others, admit.LimitsEgress):
+		return "restrict connections from"
 	}
 	return ""
-}
-
-// freesCallersOf reports whether next, which lacks the client of a DENY policy, admits the denied calls as another client's.
-func (p *protection) freesCallersOf(former admit.Object, next *protection, ports []int) bool {
-	client := p.state.Get(clientOf(former))
-	if client == nil || (len(client.ClientSpec().CIDRs) > 0 && len(topology.SharedCIDRs(next.state, client)) == 0) {
-		return false
-	}
-	return next.mayAllowAnyOf(former, ports)
-}
-
-// mayAllowAnyOf reports whether p may allow a request that a client's former DENY policy has refused.
-func (p *protection) mayAllowAnyOf(former admit.Object, ports []int) bool {
-	for _, port := range ports {
-		var allowed, stillDenied []intent.CallSet
-		for _, o := range p.withAction(security.AuthorizationPolicy_ALLOW) {
-			if admit.MayHaveCommonCaller(o, former) { // deny rules also restrict other clients with the same identity
-				allowed = append(allowed, admit.RequestsOf(o, port)...)
-			}
-		}
-		for _, o := range p.withAction(security.AuthorizationPolicy_DENY) {
-			if o.Name == former.Name {
-				stillDenied = admit.RequestsOf(o, port)
-			}
-		}
-		for _, denied := range admit.RequestsOf(former, port) {
-			if !intent.Covers(stillDenied, denied) && slices.ContainsFunc(allowed, denied.MayOverlap) {
-				return true
-			}
-		}
-	}
-	return false
 }

@@ -29,6 +29,7 @@ type policyDiff struct {
 
 	decoded map[rawUnit][]rawPolicy
 	raw     map[rawNamespace][]rawPolicy
+	budget  admit.Budget
 }
 
 func newPolicyDiff(d *diff.Diff) *policyDiff {
@@ -432,7 +433,7 @@ func (c *policyDiff) generatedPolicies(st *state.State, t *target, cluster *inte
 
 // protectionOf returns the policies of a target's pods on a cluster.
 func (c *policyDiff) protectionOf(st *state.State, t *target, cluster intent.Path) *protection {
-	p := &protection{state: st}
+	p := &protection{state: st, budget: &c.budget}
 	record := st.Get(cluster)
 	if record == nil {
 		return p
@@ -463,9 +464,8 @@ func (c *policyDiff) compare(t *target, cluster intent.Path) (found []loss, subj
 		subjects = append(subjects, service.Path)
 	}
 	after := c.protectionOf(c.next, t, cluster)
-	lacksSidecar := func(service *intent.Object) bool { return !service.ServiceSpec().HasSidecar() }
-	if !slices.ContainsFunc(slices.Concat(before.services, after.services), lacksSidecar) { // only a sidecar enforces these
-		after.policies = append(after.policies, applied.ClosingPolicies(c.next, t.namespace, c.next.Get(cluster))...)
+	if !slices.ContainsFunc(before.services, lacksSidecar) {
+		after.addClosingPolicies(t.namespace)
 	}
 	found = before.lossesIn(after)
 	for i := range found {

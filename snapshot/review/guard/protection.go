@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
+	"github.com/meshwright/meshwright/snapshot/review/internal/applied"
 )
 
 // A protection holds all policies that apply to a set of pods on one cluster.
@@ -25,6 +26,7 @@ type protection struct {
 	policies []admit.Object              // generated and raw
 	grants   map[intent.Path]plan.Policy // the enforced ALLOW policy of each client
 	opened   []intent.Path               // the open or audited services that admit everybody by an ALLOW policy
+	budget   *admit.Budget               // shared by all comparisons of one write
 }
 
 // addService adds the policies of a service, as sidecars enforce them. Other data planes enforce the same.
@@ -49,6 +51,15 @@ func (p *protection) addService(service, cluster *intent.Object) {
 		}
 	}
 }
+
+// addClosingPolicies adds the policies that close the pods' namespace, unless the pods lack the sidecar that would enforce them.
+func (p *protection) addClosingPolicies(namespace string) {
+	if !slices.ContainsFunc(p.services, lacksSidecar) {
+		p.policies = append(p.policies, applied.ClosingPolicies(p.state, namespace, p.record)...)
+	}
+}
+
+func lacksSidecar(service *intent.Object) bool { return !service.ServiceSpec().HasSidecar() }
 
 // otherPort stands for the ports that no policy names.
 const otherPort = 0

@@ -3,6 +3,7 @@ package guard
 import (
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
@@ -39,7 +40,9 @@ func describePolicy(o admit.Object) string {
 		return o.Title()
 	}
 	if client := clientOf(o); client != "" {
-		return "the deny rules of client " + client.Name()
+		return describeDenyRules(client)
 	}
 	return "the jwt setting of service " + o.Origins[0].Name()
 }
+
+func describeDenyRules(client intent.Path) string { return "the deny rules of client " + client.Name() }

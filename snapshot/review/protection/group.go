@@ -30,6 +30,9 @@ func (f *finder) isGroupWithin(c state.Change) bool {
 		}
 	}
 	for _, p := range slices.Concat(before.Placements, rest.Placements) {
+		if f.isNewApp(c, p.App) {
+			continue
+		}
 		if !f.isPlacedWithin(c.Path, p.App) || (c.Old.ClosesNamespace() && !f.keepsPlacement(c.Path, p.App)) {
 			return false
 		}
@@ -37,6 +40,17 @@ func (f *finder) isGroupWithin(c state.Change) bool {
 	rest.Clients, rest.Placements = before.Clients, before.Placements
 	rest.ServiceAccounts, rest.AppLabels = before.ServiceAccounts, before.AppLabels
 	return intent.IsSameEncoded(&rest, before)
+}
+
+// isNewApp reports whether the update c of a group places an app for the first time, and the app has no external service. The checks
+// of services and clients cover the other things that can name it.
+func (f *finder) isNewApp(c state.Change, app string) bool {
+	for o := range f.next.List(intent.KindExternalService, c.Path) {
+		if o.ExternalServiceSpec().App == app {
+			return false
+		}
+	}
+	return placementOf(f.old, c.Path, app) == nil && placementOf(f.next, c.Path, app).DataPlane == ""
 }
 
 // checkDependents judges what follows from a change to any group: whom its apps' clients stand for, where its raw objects are, and
@@ -49,7 +63,7 @@ func (f *finder) checkDependents(group intent.Path) {
 	for _, client := range clients {
 		namespaces := f.namespacesOf(client.Path)
 		if before := f.old.Get(client.Path); len(namespaces) > 0 && before != nil && !f.keepsCallers(before, client) {
-			f.add(group, namespaces...)
+			f.add(group, "", namespaces...)
 		}
 	}
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
-	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 )
@@ -25,7 +24,7 @@ func (f *finder) checkChange(c state.Change) {
 		f.checkSharedHosts(c.Path, c.Old)
 	}
 	if namespaces := f.namespacesOf(c.Path); len(namespaces) > 0 && !f.isHarmless(c) {
-		f.add(c.Path, namespaces...)
+		f.add(c.Path, f.explainDeletion(c), namespaces...)
 	}
 }
 
@@ -38,10 +37,9 @@ func (f *finder) isHarmless(c state.Change) bool {
 		return c.New == nil
 	case intent.KindClient, intent.KindClientRule: // the service's own change counts if it was deleted, or no longer enforces
 		service := f.next.Get(c.Path.Service())
-		isDeletion := c.New == nil || rules.BlocksClient(f.next, c)
-		return service == nil || (isDeletion && !intent.RestrictsCallers(service))
-	case intent.KindRoute: // the order and the matches of routes decide which requests a risky one gets
-		return !hasRiskyRoute(f.old, c.Path.Service()) && !hasRiskyRoute(f.next, c.Path.Service())
+		return service == nil || (c.New == nil && !intent.RestrictsCallers(service))
+	case intent.KindRoute:
+		return f.isHarmlessRoute(c)
 	case intent.KindService:
 		return c.Old != nil && c.New != nil && isServiceWithin(*c.New.ServiceSpec(), c.Old.ServiceSpec())
 	case intent.KindGroup:
@@ -53,17 +51,48 @@ func (f *finder) isHarmless(c state.Change) bool {
 	return false
 }
 
-// hasRiskyRoute reports whether a route of service can alter or copy a request. A rewrite escapes a gateway's pathPrefix, and a
-// header meets a rule's condition.
-func hasRiskyRoute(st *state.State, service intent.Path) bool {
-	for route := range st.List(intent.KindRoute, service) {
-		rest := *route.RouteSpec()
-		rest.Priority, rest.Match, rest.Split, rest.Timeout, rest.Retries, rest.Fault = 0, nil, nil, "", nil, nil
-		if !intent.IsSameEncoded(&rest, &v1.RouteSpec{}) {
+// explainDeletion says how the deletion in c may give access. It returns "" for other changes.
+func (f *finder) explainDeletion(c state.Change) string {
+	switch kind := c.Path.Kind(); {
+	case c.New != nil:
+		return ""
+	case kind == intent.KindClient, kind == intent.KindClientRule && f.next.Get(c.Path.Parent()) == nil:
+		return "without it, its callers may be admitted in another way: keep it, with `allow: []`"
+	case kind == intent.KindClientRule:
+		return "without one of its rules, a refused call may pass"
+	case kind == intent.KindRoute:
+		return "without it, a request may pass that a route has blocked or altered"
+	}
+	return "its pods may keep running without its policies"
+}
+
+// isHarmlessRoute judges the change of a route. The order and the matches of all routes decide which requests a risky one gets.
+func (f *finder) isHarmlessRoute(c state.Change) bool {
+	if c.Old != nil && c.New != nil {
+		before, rest := c.Old.RouteSpec(), *c.New.RouteSpec()
+		rest.Split, rest.Timeout, rest.Retries = before.Split, before.Timeout, before.Retries
+		if intent.IsSameEncoded(&rest, before) {
 			return true
 		}
 	}
-	return false
+	has := func(st *state.State, isRisky func(*v1.RouteSpec) bool) bool {
+		routes := slices.Collect(st.List(intent.KindRoute, c.Path.Service()))
+		return slices.ContainsFunc(routes, func(route *intent.Object) bool { return isRisky(route.RouteSpec()) })
+	}
+	return !has(f.old, blocksRequests) && !has(f.old, altersRequests) && !has(f.next, altersRequests)
+}
+
+// blocksRequests reports whether a route aborts all requests that it matches.
+func blocksRequests(route *v1.RouteSpec) bool {
+	return route.Fault != nil && route.Fault.Abort != nil && route.Fault.Abort.Percent >= 100
+}
+
+// altersRequests reports whether a route can alter or copy a request. A rewrite escapes a gateway's pathPrefix, and a header meets
+// a rule's condition.
+func altersRequests(route *v1.RouteSpec) bool {
+	rest := *route
+	rest.Priority, rest.Match, rest.Split, rest.Timeout, rest.Retries, rest.Fault = 0, nil, nil, "", nil, nil
+	return !intent.IsSameEncoded(&rest, &v1.RouteSpec{})
 }
 
 // isServiceWithin reports whether spec differs from before only in its traffic policy, or by admitting fewer callers.
@@ -89,7 +118,7 @@ func (f *finder) checkPeers(unit intent.Path) {
 		return
 	}
 	if topology.PeerAccessOf(f.next, after).IsAllowed && !topology.PeerAccessOf(f.old, before).IsAllowed {
-		f.add(unit, f.namespacesOf(unit)...)
+		f.add(unit, "its pods could call each other on all ports", f.namespacesOf(unit)...)
 	}
 }
 
@@ -110,7 +139,7 @@ func (f *finder) checkSharedHosts(by intent.Path, service *intent.Object) {
 		for _, claim := range claims {
 			for other := range f.next.Lookup(state.ByExternal, claim) {
 				if other != service.Path {
-					f.add(by, f.namespacesOf(other)...)
+					f.add(by, "another service would receive its outside requests", f.namespacesOf(other)...)
 				}
 			}
 		}
@@ -132,11 +161,11 @@ func (f *finder) checkResource(p intent.Path) {
 		switch o := st.Get(p); {
 		case o == nil:
 		case !f.isConfined || isMeshNamespace(st, st.ResourceNamespace(o)):
-			f.add(p, "")
+			f.add(p, "", "")
 		default:
-			f.add(p, f.onlyProtected(st.ResourceNamespace(o))...)
+			f.add(p, "", f.onlyProtected(st.ResourceNamespace(o))...)
 			if project := st.Get(p.Project()); project != nil { // the object may name the hosts of any granted namespace
-				f.add(p, f.onlyProtected(project.ProjectSpec().Namespaces...)...)
+				f.add(p, "", f.onlyProtected(project.ProjectSpec().Namespaces...)...)
 			}
 		}
 	}

@@ -14,12 +14,15 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/review/admit"
+	"github.com/meshwright/meshwright/snapshot/review/guard"
 )
 
 // A Gain is one way in which a write may give access.
 type Gain struct {
 	Namespace string      // the protected namespace, or "" if the write may reach into any namespace
 	Intent    intent.Path // the client or document that may give the access
+	Reason    string      // how it may do so, if the change alone doesn't show that; otherwise ""
 }
 
 // IsInUse reports whether any namespace is protected.
@@ -32,15 +35,15 @@ func Gains(ctx context.Context, d *diff.Diff, isConfined bool) ([]Gain, error) {
 	if len(f.protected) == 0 {
 		return nil, nil
 	}
-	changes := slices.DeleteFunc(rules.WithoutRevocations(d.Old, d.New, d.Changes), func(c state.Change) bool {
-		hasSameSpec := c.Old != nil && c.New != nil && intent.IsSameEncoded(c.Old.Spec, c.New.Spec)
-		return hasSameSpec || !rules.CanHold(c) // only admins, and those whom they have allowed, write outside of groups
-	})
-	for _, c := range changes {
+	for _, c := range inGroups(rules.WithoutRevocations(d.Old, d.New, d.Changes)) {
 		f.checkChange(c)
 	}
 
-	units, _ := affected.Units(d.Old, d.New, changes)
+	// What remains after the true revocations can open a call, even if it looks like one.
+	if revoked, paths := rules.WithRevokingPart(d.Old, d.New, inGroups(d.Changes), guard.FindGains); len(paths) > 0 {
+		d = diff.New(revoked, d.New, revoked.ChangesTo(d.New, append(paths, state.ChangedPaths(d.Changes)...)))
+	}
+	units, _ := affected.Units(d.Old, d.New, inGroups(d.Changes))
 	units = slices.DeleteFunc(units, func(unit intent.Path) bool { return len(f.namespacesOf(unit)) == 0 })
 	for _, unit := range units {
 		f.checkPeers(unit)
@@ -52,9 +55,17 @@ func Gains(ctx context.Context, d *diff.Diff, isConfined bool) ([]Gain, error) {
 		}
 	}
 	slices.SortFunc(f.gains, func(a, b Gain) int {
-		return cmp.Or(cmp.Compare(a.Intent, b.Intent), cmp.Compare(a.Namespace, b.Namespace))
+		return cmp.Or(cmp.Compare(a.Intent, b.Intent), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(b.Reason, a.Reason))
 	})
-	return slices.Compact(f.gains), nil
+	return slices.CompactFunc(f.gains, func(a, b Gain) bool { return a.Intent == b.Intent && a.Namespace == b.Namespace }), nil
+}
+
+// inGroups returns the changes to the specs in groups. Only admins, and those whom they have allowed, write outside of groups.
+func inGroups(changes []state.Change) []state.Change {
+	return slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool {
+		hasSameSpec := c.Old != nil && c.New != nil && intent.IsSameEncoded(c.Old.Spec, c.New.Spec)
+		return hasSameSpec || !rules.CanHold(c)
+	})
 }
 
 // A finder collects the gains of one write.
@@ -62,6 +73,7 @@ type finder struct {
 	old, next  *state.State
 	protected  []string
 	isConfined bool
+	budget     admit.Budget
 	gains      []Gain
 }
 
@@ -81,12 +93,12 @@ func (f *finder) isOpened(unit intent.Path) bool {
 	})
 }
 
-// add records that the object at p may give access to namespaces.
-func (f *finder) add(p intent.Path, namespaces ...string) {
+// add records that the object at p may give access to namespaces. reason is as in [Gain].
+func (f *finder) add(p intent.Path, reason string, namespaces ...string) {
 	if p.Kind() == intent.KindClientRule {
 		p = p.Parent()
 	}
 	for _, namespace := range namespaces {
-		f.gains = append(f.gains, Gain{Namespace: namespace, Intent: p})
+		f.gains = append(f.gains, Gain{Namespace: namespace, Intent: p, Reason: reason})
 	}
 }
