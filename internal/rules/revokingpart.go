@@ -29,7 +29,7 @@ func WithRevokingPart(old, next *state.State, changes []state.Change, find GainF
 func (tx *txn) revokingPart(old, next *state.State, changes []state.Change) (*txn, []intent.Path) {
 	narrowed, grantedApps := splitClients(old, next, changes)
 	clients := slices.DeleteFunc(slices.Clone(narrowed), func(p intent.Path) bool {
-		return grantedApps.Has(topology.ClientApp(old.Get(p))) || altersRequests(old, next, p.Service())
+		return grantedApps.Has(topology.ClientApp(cmp.Or(old.Get(p), next.Get(p)))) || altersRequests(old, next, p.Service())
 	})
 
 	// Each pass leaves out the revocations that the rest of the write may replace, so there are seldom more than two.
@@ -67,7 +67,8 @@ func splitClients(old, next *state.State, changes []state.Change) (narrowed []in
 		case p.Kind() != intent.KindClient:
 		case !now.allowsNoMoreThan(was):
 			grantedApps.Insert(topology.ClientApp(now.object()))
-		case !isEnforced(old.Get(p.Service())), !isEnforced(next.Get(p.Service())), was.allowsNoMoreThan(now):
+		case !isEnforced(old.Get(p.Service())), !isEnforced(next.Get(p.Service())):
+		case was.allowsNoMoreThan(now) && was.covers(now, v1.Deny): // it loses nothing
 		case len(now.rules(v1.Allow)) == 0, now.isWithin(was): // otherwise only blocking it would be safe
 			narrowed = append(narrowed, p)
 		}
