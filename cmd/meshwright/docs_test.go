@@ -51,6 +51,12 @@ func TestDocs(t *testing.T) {
 	}
 }
 
+// TestProtectedPipeline runs the script of docs/tasks/pull-requests.md with `until`, a protected namespace, a paused rollout and an abort.
+func TestProtectedPipeline(t *testing.T) {
+	t.Parallel()
+	doctest.ReadPage(t, "cmd/meshwright/testdata/protected-pipeline.md").Run(t, *golden.Update)
+}
+
 // textFile is a file of the repository.
 type textFile struct{ path, text string }
 

@@ -25,7 +25,7 @@ command shows such effects first, and asks whether to continue. Otherwise, or wi
 
 Deleting a client, a rule or a route removes it from its service's document on the hub. Remove it from your files too,
 or the next apply restores it. If the document belongs to an apply set, giving back the access requires a confirmation.
-Deleting a client never widens access. If the group or a route also names the client, or if its deny rules still matter,
+Deleting a client never widens access. If the group or a route also names the client, or if its absence would open a call,
 it stays in the document with ` + "`allow: []`" + `. Write the same in your files.
 
 A deleted intent remains in effect on a cluster until the cluster receives the deletion. To list those clusters, run
