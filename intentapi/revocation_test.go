@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/testing/golden"
@@ -32,6 +33,17 @@ func TestRevocationBeforeWaves(t *testing.T) {
 		"a grant elsewhere":    {version{stock: both}, version{stock: "clients: [till]", pay: "web"}, ""},
 		"a time":               {version{stock: both}, version{stock: "clients: [till, " + timed + "}], " + slowRoute}, "2099-01-01T00:00:00Z sa/kiosk"},
 
+		"a group-wide client that another service keeps": {
+			version{group: "clients: [kiosk]", stock: "clients: [till]"}, version{stock: "clients: [till], " + slowRoute, pay: "kiosk"}, "",
+		},
+		"a neighbor that would open a call": {
+			version{stock: "clients: [kiosk, {name: web, serviceAccount: pay, namespaces: [prod, x]}]"},
+			version{stock: "clients: [{name: web, serviceAccount: pay, namespaces: [x]}], " + slowRoute}, "",
+		},
+
+		"a group-wide client of a service that opens": {
+			version{group: "clients: [kiosk]", stock: "clients: [till]"}, version{stock: "authorization: open"}, "sa/kiosk",
+		},
 		"a grant to the same app":  {version{stock: both}, version{stock: "clients: [till]", pay: "kiosk"}, "sa/kiosk"},
 		"a grant at the same pods": {version{stock: both}, version{stock: "clients: [till, web]"}, "sa/kiosk"},
 		"another name":             {version{stock: both}, version{stock: "clients: [till, {name: web, serviceAccount: kiosk}]"}, "sa/kiosk"},
@@ -118,6 +130,7 @@ func TestWavesInProtectedNamespace(t *testing.T) {
 		edit("a smaller placement", "reportsPlacement", "clusters: [dc-1, clinic-1]"),
 		edit("no exposure, and a timeout", "expose", "", "portal", timeoutRoute),
 		edit("a route that blocks a path", "portal", blockingRoute),
+		edit("a client and its app removed, and a timeout", "reports", "", "reportsApp", "ledger", "portal", timeoutRoute),
 	} {
 		s := startStaffedHospital(t, usual, protectedEMR).ops
 		send := func(confirmation string) reply {
@@ -167,4 +180,34 @@ func TestApproverWithoutRole(t *testing.T) {
 	if body := staff.officer.must(403, "POST", "/v2/apply", hospital{}.emr(), yamlHeader).body; !strings.Contains(body, want) {
 		t.Errorf("got %s, want %q in it", body, want)
 	}
+}
+
+// TestNewIdentityIsNoRemoval checks that a grant doesn't skip the waves without a confirmation, although its abort is a grant too.
+func TestNewIdentityIsNoRemoval(t *testing.T) {
+	s := startStaffedHospital(t, hospital{}, protectedEMR).officer
+	s.must(409, "POST", "/v2/apply"+withStrategy(firstClinic), hospital{"wardApp": "serviceAccount: nurse"}.emr(), yamlHeader)
+}
+
+// TestAbortKeepsNoClientOfNewGroup checks that the stored objects stay valid.
+func TestAbortKeepsNoClientOfNewGroup(t *testing.T) {
+	r := newRepository(t)
+	r.group("other", "")
+	r.service("stock", "clients: [till, kiosk, {name: web, group: other, allow: [], deny: ['* /admin']}], "+slowRoute)
+	r.abort(r.startRollout())
+	r.must(404, "GET", "/v2/projects/retail/groups/prod/services/stock/clients/web", "")
+}
+
+func TestDeleteManyClients(t *testing.T) {
+	clients, names := "{name: intern, serviceAccount: portal},", `"client/emr/prod/records/intern"`
+	for i := range 40 {
+		clients += fmt.Sprintf("{name: c%d, app: intern, serviceAccount: c%[1]d},", i)
+		names += fmt.Sprintf(`, "client/emr/prod/records/c%d"`, i)
+	}
+	s := startStaffedHospital(t, hospital{"intern": clients}, protectedEMR).ops
+	s.must(200, "POST", "/v2/delete", `{"names": [`+names+`]}`)
+	var left []string
+	for client := range s.store.State().ListStored(intent.KindClient, recordsURL) {
+		left = append(left, client.Path.Name())
+	}
+	diff(t, "the remaining clients", []string{"intern", "reports", "ward"}, left)
 }

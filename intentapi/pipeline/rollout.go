@@ -64,10 +64,8 @@ func planRollout(ctx context.Context, w *write) (err error) {
 		}
 	}
 
-	if first := w.decision.RevokedFirst; len(first) > 0 {
-		w.warn(warning.RevocationBeforeWaves, "the revocation of "+JoinNames(first, maxRevokedFirst)+
-			" takes effect on all clusters at once, and no abort undoes it; the rest of the change is delivered in waves")
-	}
+	w.warnOfFirstPart("the revocation of ", w.decision.RevokedFirst)
+	w.warnOfFirstPart("the new until of ", w.decision.EndedFirst)
 	if revoked := outermost(rules.RevokedAccess(inWaves.Old, inWaves.New, inWaves.Changes)); len(revoked) > 0 {
 		w.warn(warning.RevocationInWaves, "the change to "+nameObjects(revoked)+" may remove access, which each cluster keeps until its wave; to remove a client from all clusters at once, run `meshwright delete client`")
 	}
@@ -85,6 +83,14 @@ func planRollout(ctx context.Context, w *write) (err error) {
 	}
 	w.decision, err = rules.Decide(w.state, w.command)
 	return err
+}
+
+// warnOfFirstPart says which part of a rollout's change takes no waves, if there are any such clients.
+func (w *write) warnOfFirstPart(part string, clients []intent.Path) {
+	if len(clients) > 0 {
+		w.warn(warning.RevocationBeforeWaves, part+JoinNames(clients, maxRevokedFirst)+
+			" takes effect on all clusters at once, and no abort undoes it; the rest of the change is delivered in waves")
+	}
 }
 
 // warn adds a warning about the whole write.

@@ -12,9 +12,9 @@ import (
 // names the client, it stays in its service's document with `allow: []`, and is called blocked.
 // See docs/design/authorization.md#group-clients.
 
-// maxSingleChecks limits the clients that one transaction checks one by one, if deleting them together would open a call.
-// The others stay blocked.
-const maxSingleChecks = 16
+// maxDeletionChecks limits the comparisons that find the needed clients among those that one transaction deletes. The clients that
+// remain unchecked stay blocked.
+const maxDeletionChecks = 64
 
 // IsBlockedClient reports whether the object at p is a client that allows nothing, and that a deletion by name leaves in place.
 func IsBlockedClient(st *state.State, p intent.Path, find GainFinder) bool {
@@ -93,14 +93,21 @@ func (tx *txn) blockDeletedClients(ops []intent.Op) {
 	for _, p := range removed {
 		blocked.putWithoutAllowRules(clientVersion{tx.base, p})
 	}
-	if !tx.findGains.needsClients(blocked.Snapshot(), removed...) {
-		return
-	}
-	for i, p := range removed {
-		if i >= maxSingleChecks || tx.findGains.needsClients(blocked.Snapshot(), p) {
-			tx.keepBlocked(clientVersion{tx.base, p})
-		} else {
-			blocked.deleteTree(p)
+	pending := [][]intent.Path{removed}
+	for checks := 0; len(pending) > 0; checks++ { // a bisection
+		clients := pending[0]
+		pending = pending[1:]
+		switch isChecked := checks < maxDeletionChecks; {
+		case isChecked && !tx.findGains.needsClients(blocked.Snapshot(), clients...):
+			for _, p := range clients {
+				blocked.deleteTree(p)
+			}
+		case isChecked && len(clients) > 1:
+			pending = append(pending, clients[:len(clients)/2], clients[len(clients)/2:])
+		default:
+			for _, p := range clients {
+				tx.keepBlocked(clientVersion{tx.base, p})
+			}
 		}
 	}
 }

@@ -42,8 +42,10 @@ type Decision struct {
 	// Unreached is set for any other command with a [RolloutPlan]. It is the State that clusters keep until the
 	// rollout reaches them.
 	Unreached *state.State
-	// Held lists the paths at which Unreached differs from Next, and RevokedFirst the clients that have lost access in both.
-	Held, RevokedFirst []intent.Path
+	// Held lists the paths at which Unreached differs from Next.
+	Held []intent.Path
+	// RevokedFirst lists the clients that have lost access in Unreached too, and EndedFirst those that have only their new time there.
+	RevokedFirst, EndedFirst []intent.Path
 }
 
 // Decide evaluates a command. If the command is rejected, the error is an [intent.Error]. The result

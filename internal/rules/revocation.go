@@ -102,11 +102,27 @@ func groupKeepsAccess(old, next *state.State, p intent.Path) bool {
 		app := placement.App
 		keepsAccount := intent.IsSameEncoded(before.GroupSpec().ServiceAccounts[app], after.GroupSpec().ServiceAccounts[app])
 		keepsClusters := sets.New(topology.ClustersOfApp(next, p, app)...).HasAll(topology.ClustersOfApp(old, p, app)...)
-		if !keepsAccount || !keepsClusters {
+		if (!keepsAccount || !keepsClusters) && hasAccess(old, state.App{Group: p, Name: app}) {
 			return false
 		}
 	}
 	return true
+}
+
+// hasAccess reports whether an app has a service or an external service, or is a client that may make some call.
+func hasAccess(st *state.State, app state.App) bool {
+	named := slices.AppendSeq(slices.Collect(st.List(intent.KindClient, app.Group)), st.ObjectsAt(st.CrossGroupClients(app.Group)))
+	return slices.ContainsFunc(slices.AppendSeq(named, st.Children(app.Group)), func(o *intent.Object) bool {
+		switch spec := o.Spec.(type) {
+		case *intent.ClientSpec:
+			return topology.ClientApp(o) == app && len(clientVersion{st, o.Path}.rules(v1.Allow)) > 0
+		case *v1.ServiceSpec:
+			return spec.App == app.Name
+		case *v1.ExternalServiceSpec:
+			return spec.App == app.Name
+		}
+		return false
+	})
 }
 
 // RevokedBy returns the [RevokedAccess] of ops, regardless of any rollout. It returns nil if they are invalid.

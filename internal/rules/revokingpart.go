@@ -27,32 +27,55 @@ func WithRevokingPart(old, next *state.State, changes []state.Change, find GainF
 
 // revokingPart returns a transaction on old that revokes what it can, and the clients that it revokes.
 func (tx *txn) revokingPart(old, next *state.State, changes []state.Change) (*txn, []intent.Path) {
-	narrowed, grantedApps := splitClients(old, next, changes)
-	clients := slices.DeleteFunc(slices.Clone(narrowed), func(p intent.Path) bool {
-		return grantedApps.Has(topology.ClientApp(cmp.Or(old.Get(p), next.Get(p)))) || altersRequests(old, next, p.Service())
+	clients, grantedApps := splitClients(old, next, changes)
+	clients = slices.DeleteFunc(clients, func(p intent.Path) bool {
+		app := topology.ClientApp(cmp.Or(old.Get(p), next.Get(p)))
+		return grantedApps.Has(app) || old.Get(app.Group) == nil || altersRequests(old, next, p.Service())
 	})
 
-	// Each pass leaves out the revocations that the rest of the write may replace, so there are seldom more than two.
+	// Each pass leaves out some clients, and there are seldom more than two.
 	for len(clients) > 0 {
-		held := tx.beginOn(old)
-		r := heldRevocation{before: old, after: next, held: held}
-		r.narrowGroups(clients, without(narrowed, clients))
-		for _, p := range clients {
-			r.restrict(p, p)
+		held, isSafe := tx.revoke(old, next, clients)
+		var mustWait func(intent.Path) bool
+		if isSafe {
+			replaced := tx.findGains.between(held.Snapshot(), next, state.ChangedPaths(slices.Concat(changes, held.Changes())))
+			mustWait = func(p intent.Path) bool { return replaced.services.Has(p.Service()) }
+		} else {
+			mustWait = suspects(old, next, clients)
 		}
-		held.writeLimits(nil)
-		if r.blockRemovedClients(old, clients).IsFound() || len(WithoutRevocations(old, held.next, held.Changes())) > 0 {
-			break
-		}
-
-		replaced := tx.findGains.between(held.Snapshot(), next, state.ChangedPaths(slices.Concat(changes, held.Changes()))).services
-		remaining := slices.DeleteFunc(slices.Clone(clients), func(p intent.Path) bool { return replaced.Has(p.Service()) })
-		if len(remaining) == len(clients) {
+		if !slices.ContainsFunc(clients, mustWait) {
 			return held, clients
 		}
-		clients = remaining
+		clients = slices.DeleteFunc(clients, mustWait)
 	}
 	return tx.beginOn(old), nil
+}
+
+// revoke returns a transaction on old in which clients may do no more than in next. isSafe is false if that opens a call.
+func (tx *txn) revoke(old, next *state.State, clients []intent.Path) (held *txn, isSafe bool) {
+	held = tx.beginOn(old)
+	r := heldRevocation{before: old, after: next, held: held}
+	r.narrowGroups(clients)
+	for _, p := range clients {
+		r.restrict(p, p)
+	}
+	held.writeLimits(nil)
+	return held, !r.blockRemovedClients(old, clients).IsFound() && len(WithoutRevocations(old, held.next, held.Changes())) == 0
+}
+
+// suspects returns a test for the clients whose revocation has most likely opened a call. It holds for at least one of clients.
+// A client that loses all of its calls comes last, because it can be blocked instead.
+func suspects(old, next *state.State, clients []intent.Path) func(intent.Path) bool {
+	keepsCalls := func(p intent.Path) bool { return len(clientVersion{next, p}.rules(v1.Allow)) > 0 }
+	losesCallers := func(p intent.Path) bool {
+		return keepsCalls(p) && !clientVersion{old, p}.hasOnlyCallersOf(clientVersion{next, p})
+	}
+	for _, isSuspect := range []func(intent.Path) bool{losesCallers, keepsCalls} {
+		if slices.ContainsFunc(clients, isSuspect) {
+			return isSuspect
+		}
+	}
+	return func(intent.Path) bool { return true }
 }
 
 // splitClients returns the clients that only lose access between old and next, and the apps that may gain some.
@@ -62,7 +85,7 @@ func splitClients(old, next *state.State, changes []state.Change) (narrowed []in
 	for _, p := range changedGrants(old, next, changes) {
 		was, now := clientVersion{old, p}, clientVersion{next, p}
 		switch {
-		case p.Kind() == intent.KindExternalService && next.Get(p) != nil:
+		case p.Kind() == intent.KindExternalService && next.Get(p) != nil && callOf(old, p) != callOf(next, p):
 			grantedApps.Insert(state.App{Group: p.Group(), Name: next.Get(p).ExternalServiceSpec().App})
 		case p.Kind() != intent.KindClient:
 		case !now.allowsNoMoreThan(was):
@@ -92,8 +115,9 @@ func altersRequests(old, next *state.State, service intent.Path) bool {
 }
 
 // narrowGroups narrows or removes the group-wide clients from which clients are inherited. It leaves an entry alone if a service
-// still needs it, because that service's client is among waiting, or is about to be declared.
-func (r heldRevocation) narrowGroups(clients, waiting []intent.Path) {
+// still needs it, because that service's client must wait, or is about to be declared. The other services then get their own client.
+func (r heldRevocation) narrowGroups(clients []intent.Path) {
+	isRevoked := sets.New(clients...)
 	entries := map[intent.Path]sets.Set[string]{} // by group
 	for _, p := range clients {
 		if r.before.IsInherited(p) {
@@ -102,7 +126,9 @@ func (r heldRevocation) narrowGroups(clients, waiting []intent.Path) {
 	}
 	for _, path := range slices.Sorted(maps.Keys(entries)) {
 		for client := range r.before.List(intent.KindClient, path) {
-			if p := client.Path; r.before.IsInherited(p) && (slices.Contains(waiting, p) || r.after.Stored(p) != nil) {
+			p := client.Path
+			isEnforced := r.before.IsInherited(p) && intent.RestrictsCallers(r.before.Get(p.Service()))
+			if isEnforced && (!isRevoked.Has(p) || r.after.Stored(p) != nil) {
 				entries[path].Delete(p.Name())
 			}
 		}

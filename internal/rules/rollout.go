@@ -51,9 +51,8 @@ func (tx *txn) startRollout(c Command, d *Decision) (err error) {
 		held[change.Path] = change.Old
 	}
 	revoked, clients := tx.revokingPart(tx.outsideGroups(), tx.Snapshot(), tx.changesInGroups())
-	clients = append(clients, revoked.copyEarlierEnds(changes)...)
+	d.RevokedFirst, d.EndedFirst = clients, revoked.copyEarlierEnds(changes)
 	maps.Copy(held, newVersions(revoked.Changes()))
-	d.RevokedFirst = slices.Compact(slices.Sorted(slices.Values(clients)))
 
 	r := intent.RolloutSpec{
 		Strategy: c.Rollout.Strategy,

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
@@ -27,25 +26,24 @@ func TestApprovalCommand(t *testing.T) {
 		}
 	}
 
-	const common = "meshwright apply -f emr.yaml --set main --prune --message 'commit 1' --confirm=project/emr --confirm-file confirmed"
-	for want, steps := range map[string][]waves.Step{common: nil, common + " --rollout waves.yaml": {{Wave: 1}}} {
-		hub := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Type", "application/json")
-			_ = json.NewEncoder(w).Encode(response.Preview{NeedsApproval: []string{"it opens emr"}, Steps: steps})
-		}))
-		t.Cleanup(hub.Close)
+	const want = "meshwright apply -f emr.yaml --set main --prune --max-wait 2h0m0s --message 'commit 1' --confirm=project/emr " +
+		"--confirm-file confirmed --rollout waves.yaml"
+	hub := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(response.Preview{NeedsApproval: []string{"it opens emr"}})
+	}))
+	t.Cleanup(hub.Close)
 
-		var out strings.Builder
-		cmd := newApply(cli.NewConnection(nil))
-		cmd.SetOut(&out)
-		cmd.SetErr(io.Discard)
-		cmd.SetArgs([]string{
-			"--server", hub.URL, "-f", "emr.yaml", "--set", "main", "--prune", "--dry-run", "-m", "commit 1",
-			"--confirm=project/emr", "--confirm-file", "confirmed", "--rollout", "waves.yaml",
-		})
-		err := cmd.Execute()
-		if err == nil || !strings.Contains(out.String(), "run this on the same commit: "+want+"\n") {
-			t.Errorf("the dry run returns %v, and prints:\n%s\nwant the command %s", err, &out, want)
-		}
+	var out strings.Builder
+	cmd := newApply(cli.NewConnection(nil))
+	cmd.SetOut(&out)
+	cmd.SetErr(io.Discard)
+	cmd.SetArgs([]string{
+		"--server", hub.URL, "-f", "emr.yaml", "--set", "main", "--prune", "--dry-run", "-m", "commit 1",
+		"--confirm=project/emr", "--confirm-file", "confirmed", "--rollout", "waves.yaml", "--max-wait", "2h",
+	})
+	err := cmd.Execute()
+	if err == nil || !strings.Contains(out.String(), "run this on the same commit: "+want+"\n") {
+		t.Errorf("the dry run returns %v, and prints:\n%s\nwant the command %s", err, &out, want)
 	}
 }

@@ -96,3 +96,10 @@ func (p *protection) mayGain(old, next []admit.Object) bool {
 	call, isCertain := admit.Gain(old, next, p.cluster, p.budget)
 	return call != nil || !isCertain
 }
+
+// onlyRemovesClients reports whether changes only delete clients and rules, so that no document states a grant.
+func onlyRemovesClients(changes []state.Change) bool {
+	return !slices.ContainsFunc(changes, func(c state.Change) bool {
+		return c.New != nil || (c.Path.Kind() != intent.KindClient && c.Path.Kind() != intent.KindClientRule)
+	})
+}

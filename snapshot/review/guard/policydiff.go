@@ -467,7 +467,12 @@ func (c *policyDiff) compare(t *target, cluster intent.Path) (found []loss, subj
 	if !slices.ContainsFunc(before.services, lacksSidecar) {
 		after.addClosingPolicies(t.namespace)
 	}
-	found = before.lossesIn(after)
+	if found = before.lossesIn(after); len(found) == 0 && onlyRemovesClients(c.diff.Changes) {
+		before.addClosingPolicies(t.namespace)
+		if call, _ := before.gainIn(after); call != nil {
+			found = []loss{{opening: "a refused call would pass without the removed clients, at"}}
+		}
+	}
 	for i := range found {
 		found[i].namespace = t.namespace
 		found[i].selector = strings.Join(t.labels, ",")

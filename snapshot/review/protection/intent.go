@@ -57,7 +57,7 @@ func (f *finder) explainDeletion(c state.Change) string {
 	case c.New != nil:
 		return ""
 	case kind == intent.KindClient, kind == intent.KindClientRule && f.next.Get(c.Path.Parent()) == nil:
-		return "without it, its callers may be admitted in another way: keep it, with `allow: []`"
+		return "without it, its callers may be admitted in another way: keep it as it is, but with `allow: []`"
 	case kind == intent.KindClientRule:
 		return "without one of its rules, a refused call may pass"
 	case kind == intent.KindRoute:

@@ -27,8 +27,12 @@ func (f *finder) onlyRemovesAccess(c state.Change) bool {
 		before, after := c.Old.ServiceSpec(), c.New.ServiceSpec()
 		return intent.IsSameEncoded(before.TrafficPolicy, after.TrafficPolicy) && isServiceWithin(*after, before)
 	case intent.KindGroup:
-		placesNewApp := func(p intent.Placement) bool { return placementOf(f.old, c.Path, p.App) == nil }
-		return !slices.ContainsFunc(c.New.GroupSpec().Placements, placesNewApp) && f.isGroupWithin(c)
+		before, after := c.Old.GroupSpec(), c.New.GroupSpec()
+		isOtherApp := func(p intent.Placement) bool {
+			return placementOf(f.old, c.Path, p.App) == nil || before.ServiceAccounts[p.App] != after.ServiceAccounts[p.App] ||
+				!intent.IsSameEncoded(before.AppLabels[p.App], after.AppLabels[p.App])
+		}
+		return !slices.ContainsFunc(after.Placements, isOtherApp) && f.isGroupWithin(c)
 	}
 	return false
 }
