@@ -70,7 +70,7 @@ func hospitalCluster(name, tier, fields string) string {
 	return yamlDocument("Cluster", "name: "+name+", labels: {tier: "+tier+"}", fields+"network: "+name+", trustDomain: "+name+".example")
 }
 
-const hospitalGateways = "gateways: [{name: ew, role: eastwest, addresses: [192.0.2.1]}, {name: in, role: ingress, addresses: [192.0.2.2]}], "
+const hospitalGateways = "gateways: [{name: ew, role: eastwest, addresses: [192.0.2.1]}, {name: in, role: ingress, addresses: [192.0.2.2], tcpPorts: [{port: 8080, targetPort: 8080}]}], "
 
 // hospitalStaff holds a connection for each role. The officer is an approver of project emr.
 type hospitalStaff struct{ admin, ops, officer, biller, reviewer *server }

@@ -99,6 +99,10 @@ func TestRemovalsThatOpenCalls(t *testing.T) {
 		{"its cidrs limit another client", hospital{"intern": "{name: intern, cidrs: [192.0.2.0/24], deny: ['* /admin']},"}},
 		{"a port is open", hospital{"intern": denied, "records": "openPorts: [9090],"}},
 		{"a policy is kept", hospital{"intern": denied, "records": "keptPolicies: [{name: own, action: ALLOW}],"}},
+		{"a gateway checks the addresses", tcpHospital.with(hospital{
+			"records": "expose: {},", "ward": "", "newClient": "{name: office, cidrs: [192.0.0.0/16]}",
+			"intern": "{name: intern, app: outsider, cidrs: [192.0.2.0/24], deny: [{ports: [8080]}]},",
+		})},
 		{"the pods have no proxy", hospital{
 			"records": "mesh: no-proxy,", "ward": "", "reports": "", "groupClients": "",
 			"intern": "{name: intern, cidrs: [192.0.2.0/24], deny: [{ports: [8080]}]},", "newClient": "{name: office, cidrs: [192.0.0.0/16]}",
