@@ -47,11 +47,15 @@ func TestRouting(t *testing.T) {
 		`alertname="MeshwrightRolloutPaused", severity="critical", project="lab"`:                          "platform-pager",
 		`alertname="MeshwrightGatewayDown", severity="critical", cluster="acme/dc-1"`:                      "platform-pager",
 		`alertname="MeshwrightGatewayDown", severity="critical", cluster="acme/shop-1"`:                    "platform-chat",
+		`alertname="MeshwrightDiskFull", severity="critical"`:                                              "platform-pager",
 		`severity="critical", cluster="dc-1"`:                                                              "platform-pager",
 		`alertname="MeshwrightRolloutPaused", severity="critical"`:                                         "platform-pager",
 	} {
 		if got := receiverOf(labels); got != want {
 			t.Errorf("%s goes to %s, want %s", labels, got, want)
+		}
+		if labels += `, cluster="eu-hub"`; strings.Count(labels, "cluster=") == 1 && receiverOf(labels) != want { // an external label
+			t.Errorf("%s goes to %s, want %s", labels, receiverOf(labels), want)
 		}
 	}
 

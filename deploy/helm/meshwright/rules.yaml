@@ -14,7 +14,8 @@ groups:
           description: "No metrics have arrived for 5 minutes. Clusters keep their configuration, but nothing can be changed."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-member-is-missing
       - alert: MeshwrightNoLeader
-        expr: sum without (instance, pod) (meshwright_raftstore_is_leader) == 0
+        # Any other label may differ between the nodes, and each follower would then count as a hub without a leader.
+        expr: sum by (job, namespace) (meshwright_raftstore_is_leader) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
