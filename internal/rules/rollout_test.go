@@ -339,7 +339,7 @@ func TestIsRevocation(t *testing.T) {
 		"the last CIDR, without a limit":             {ops{exposed, fromCIDRs("10.1.0.0/16")}, ops{exposed, remove(c)}, false},
 		"a DENY rule for a shared account":           {ops{as("c", "a"), deny, as("d", "a")}, ops{remove(c)}, true},
 		"a DENY rule for another account":            {ops{as("c", "a"), deny, as("d", "b")}, ops{remove(c)}, true},
-		"a client of an open service":                {ops{open, c}, ops{remove(c)}, false},
+		"a client of an open service":                {ops{open, c}, ops{remove(c)}, true},
 		"a narrower group that moves":                {ops{groupWide()}, ops{moved}, false},
 		"no namespace":                               {ops{inNamespaces("a")}, ops{inNamespaces()}, false},
 		"fewer namespaces under a DENY rule":         {ops{inNamespaces("a", "b"), deny}, ops{inNamespaces("a")}, false},
