@@ -37,7 +37,7 @@ func (p *protection) denialLosses(next *protection, isWideOpen bool) (out []loss
 			out = append(out, loss{opening: describePolicy(o) + " would no longer refuse some calls to", about: cmp.Or(o.Unit, client)})
 		}
 	}
-	return slices.Concat(out, p.networkLosses(next), p.gatewayLosses(next))
+	return append(out, p.networkLosses(next)...)
 }
 
 // networkLosses covers the limits of clients at pods without a proxy. A NetworkPolicy has no rule for a denial, and only omits its ports.
@@ -60,52 +60,6 @@ func (p *protection) networkLosses(next *protection) (out []loss) {
 		return nil
 	}
 	return out
-}
-
-// gatewayLosses covers the exposed ports without HTTP, where the gateways refuse the addresses of clients with deny rules.
-func (p *protection) gatewayLosses(next *protection) (out []loss) {
-	for _, service := range p.services {
-		after := next.state.Get(service.Path)
-		if !slices.Contains(next.services, after) || !plan.ChecksAddressesAtGateway(p.state, service) {
-			continue
-		}
-		var lifted []loss
-		for _, client := range topology.ClientsWithCIDRs(p.state, service.Path) {
-			if path := client.Path; len(topology.RulesOfClient(p.state, path, v1.Deny)) > 0 && !p.keepsDenials(next, path) {
-				lifted = append(lifted, denyRulesLoss(path))
-			}
-		}
-		if len(lifted) > 0 && p.gatewaysLiftDenial(next, service) {
-			out = append(out, lifted...)
-		}
-	}
-	return out
-}
-
-// gatewaysLiftDenial reports whether a gateway passes on a connection in next whose address it denies in p.
-func (p *protection) gatewaysLiftDenial(next *protection, service *intent.Object) bool {
-	policyOf := func(c v1.Condition) []admit.Object {
-		when := &security.Condition{Key: c.Key, Values: c.Values, NotValues: c.NotValues}
-		return []admit.Object{allowPolicy(&security.Rule{When: []*security.Condition{when}})}
-	}
-	for _, exposing := range topology.IntentsOfService(p.state, service) {
-		after := next.state.Get(exposing.Path)
-		if after == nil {
-			continue
-		}
-		for _, was := range plan.RoutesFrom(p.state, exposing, p.record).Ingresses() {
-			for _, now := range plan.RoutesFrom(next.state, after, next.record).Ingresses() {
-				if was.Service.Protocol.IsHTTP() || len(was.Conditions) == 0 || now.Port != was.Port || now.IsRefused {
-					continue
-				}
-				undenied := v1.Condition{Key: was.Conditions[0].Key, NotValues: was.Conditions[0].NotValues}
-				if len(now.Conditions) == 0 || p.mayGain(policyOf(undenied), policyOf(now.Conditions[0])) {
-					return true
-				}
-			}
-		}
-	}
-	return false
 }
 
 func denyRulesLoss(client intent.Path) loss {

@@ -65,7 +65,7 @@ func (p *protection) exposureAt(port int) (e exposure) {
 
 func (e exposure) lossesIn(next exposure) (out []loss) {
 	if e.limitsAddresses && !next.limitsAddresses {
-		out = append(out, loss{opening: "every address outside the mesh could call", closing: " (set outsideCallers: cidrs to restrict access to the clients' cidrs)"})
+		out = append(out, everyAddressLoss)
 	}
 	if e.needsToken && !next.needsToken {
 		out = append(out, outsideLoss(" without a token"))
@@ -75,6 +75,11 @@ func (e exposure) lossesIn(next exposure) (out []loss) {
 		out = append(out, outsideLoss(" regardless of cidrs and jwt, if the ALLOW policy that is no longer kept still exists"))
 	}
 	return out
+}
+
+var everyAddressLoss = loss{
+	opening: "every address outside the mesh could call",
+	closing: " (set outsideCallers: cidrs to restrict access to the clients' cidrs)",
 }
 
 func outsideLoss(how string) loss {

@@ -20,7 +20,8 @@ func (p *protection) lossesIn(next *protection) []loss {
 	out, isWideOpen := p.portLosses(next, p.ports())
 	if !isWideOpen { // otherwise these losses are implied
 		out = slices.Concat(out,
-			p.clientLosses(next), p.serviceLosses(next), p.tokenLosses(next), p.outsideLosses(next), p.ownPolicyLosses(next))
+			p.clientLosses(next), p.serviceLosses(next), p.tokenLosses(next), p.outsideLosses(next), p.gatewayLosses(next),
+			p.ownPolicyLosses(next))
 	}
 	for _, o := range p.policies {
 		if effect := lostEffect(o, next); effect != "" && (o.IsRaw() || !isWideOpen) {

@@ -169,6 +169,7 @@ func (trial revocationTrial) deleteEachClient(last commit) {
 		c := trial.decide(last, "delete "+document.Name(client.Path), rules.Command{Kind: rules.Transact, Ops: ops})
 		if c.after == nil || !c.IsRevocation {
 			trial.fail(last, "deleting "+document.Name(client.Path)+" is refused, or is no revocation")
+			continue
 		}
 		trial.counts["deletions"]++
 		trial.checkOpensNothing(c, c.before)
@@ -197,6 +198,7 @@ func (trial revocationTrial) revokeInRollout(last commit, g shopGenerator, revok
 	aborted := trial.decide(c, "abort", rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: c.Rollout, Action: waves.Abort}})
 	if aborted.after == nil {
 		trial.fail(c, "the abort is refused")
+		return
 	}
 	trial.counts["aborts"]++
 	trial.checkOpensNothing(aborted, limit)
@@ -209,7 +211,7 @@ func (trial revocationTrial) checkOpensNothing(c commit, before *state.State) {
 }
 
 func (trial revocationTrial) fail(c commit, message string) {
-	trial.Fatalf("RAPID_SEED=%d: %s%s", trial.seed, message, c.story)
+	trial.Errorf("RAPID_SEED=%d: %s%s", trial.seed, message, c.story)
 }
 
 // findGain describes a call to any pod of the servers' cluster that its objects admit in next and refuse in old, or returns "".
