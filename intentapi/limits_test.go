@@ -166,7 +166,7 @@ func TestRevocationInLargeRegions(t *testing.T) {
 
 // TestPolicyLimit grows a service's policy to the number of rules that the API server accepts, and beyond.
 func TestPolicyLimit(t *testing.T) {
-	const advice = " rules, and the limit is 512; give clients the same allow list, so that they share a rule, or split the service"
+	const advice = " rules, and the limit is 512; give clients the same allow list and the same until, so that they share a rule, or split the service"
 	s := start(t)
 	s.fleet()
 	apply := func(distinct int) reply { // the other clients share a rule, and the service's own pods have one
