@@ -6,12 +6,15 @@ import (
 	"slices"
 	"strconv"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
@@ -83,6 +86,7 @@ type candidate struct {
 // service's clusters.
 func (in *callQuery) findCandidates(s *subject, states []*state.State, servers []intent.Path) (out []candidate) {
 	found := map[workload]*candidate{}
+	declaredApps := sets.New[workload]() // without an identity
 	add := func(st *state.State, w workload, isDeclared bool) {
 		if found[w] == nil {
 			found[w] = &candidate{app: w}
@@ -97,7 +101,10 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 			add(st, workload{group: s.service.Path.Group(), name: spec.App}, true)
 		} else if service := s.serviceIn(st); service != nil {
 			for _, client := range traffic.ClientsOfService(st, service) {
-				add(st, workloadOf(client), true)
+				declaredApps.Insert(workloadOf(client))
+				for _, w := range identitiesOf(st, client) {
+					add(st, w, true)
+				}
 				namespaces = append(namespaces, st.ClientNamespaces(client)...)
 			}
 		}
@@ -105,8 +112,8 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 	for _, namespace := range sorted.Unique(namespaces) {
 		for group := range topology.GroupsWithNamespace(s.known, namespace) {
 			for _, p := range group.GroupSpec().Placements {
-				if in.canRead(group.Path) {
-					add(s.known, workload{group: group.Path, name: p.App}, false)
+				if w := (workload{group: group.Path, name: p.App}); in.canRead(group.Path) && !declaredApps.Has(w) {
+					add(s.known, w, false)
 				}
 			}
 		}
@@ -117,9 +124,23 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 	}
 	slices.SortFunc(out, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(a.app.group, b.app.group), cmp.Compare(a.app.name, b.app.name),
-			cmp.Compare(strconv.FormatBool(a.app.isGateway), strconv.FormatBool(b.app.isGateway)))
+			cmp.Compare(strconv.FormatBool(a.app.isGateway), strconv.FormatBool(b.app.isGateway)),
+			cmp.Compare(a.app.namespace, b.app.namespace), cmp.Compare(a.app.account, b.app.account))
 	})
 	return append(out, candidate{clusters: servers})
+}
+
+// identitiesOf returns the client's app once for each namespace and service account that the client stands for. An app can have
+// several clients of one service, and a client several namespaces.
+func identitiesOf(st *state.State, client *intent.Object) (out []workload) {
+	app := workloadOf(client)
+	for _, namespace := range st.ClientNamespaces(client) {
+		out = append(out, workload{group: app.group, name: app.name, namespace: namespace, account: plan.ClientAccount(st, client)})
+	}
+	if len(out) == 0 {
+		return []workload{app}
+	}
+	return out
 }
 
 // addCallerRows adds a row for each distinct outcome of c's calls. rest lists the clusters that are not

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/review/internal/traffictest"
@@ -32,5 +34,21 @@ func TestCallersWithSidecarScopeGrowLinearly(t *testing.T) {
 	}
 	if small, large := allocations(20), allocations(80); large > 6*small {
 		t.Errorf("four times the services need more than six times the allocations: %v instead of %v", large, small)
+	}
+}
+
+func TestCallersListEachIdentity(t *testing.T) {
+	st := fleettest.ApplyDocuments(t, state.New(), fleettest.FormatDocument("Cluster", "name: dc", "network: dc")+
+		fleettest.FormatDocument("Group", "name: prod, project: shop", "apps: {api: {labels: {app: api}}}, placements: [{apps: [api, web], clusters: [dc]}]")+
+		fleettest.FormatDocument("Service", "name: api, project: shop, group: prod", "port: 80, targetPort: 80, protocol: HTTP, callsBetweenReplicas: deny",
+			"clients: [{name: web, namespaces: [shop, staging]}, {name: job, app: web, serviceAccount: nightly, allow: [GET /report]}]"))
+
+	var got []string
+	for _, c := range traffictest.Must(ListCallers(t.Context(), callQueryOf(st, nil), Question{Service: "/v2/projects/shop/groups/prod/services/api"})).Callers {
+		got = append(got, fmt.Sprint(c.Client, " as ", c.Identity, " by ", c.DecidedBy.Name()))
+	}
+	want := []string{"shop/prod/web as shop/nightly by job", "shop/prod/web as shop/web by web", "shop/prod/web as staging/web by web"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the callers (-want +got):\n%s", diff)
 	}
 }
