@@ -71,7 +71,7 @@ type User struct {
 	Subjects []string `json:"subjects,omitempty"`
 	// The required claims, as a map from claim name to accepted values. Write a nested claim with brackets, such as
 	// `[realm_access][roles]`. The claim in the token must be a string or a list of strings. A value with a * at one
-	// end is a pattern.
+	// end is a pattern. The claims `scope`, `scp` and `permission` count as lists of the words in them.
 	Claims map[string][]string `json:"claims,omitempty"`
 }
 

@@ -30,20 +30,26 @@ func addPeerAuthentication(in *plan.ServerConfig, out output) {
 // AuthorizationPolicy can require one.
 func addRequestAuthentication(in *plan.ServerConfig, out output) {
 	if len(in.Access.JWT) > 0 {
-		spec := &security.RequestAuthentication{Selector: workloadSelector(in.Pods.Labels), JwtRules: jwtRules(in.Access.JWT)}
+		spec := &security.RequestAuthentication{Selector: workloadSelector(in.Pods.Labels), JwtRules: jwtRules(in.Access, out)}
 		out.add(resource.RequestAuthentication, in.Pods.Namespace, roleMain, spec)
 	}
 }
 
-func jwtRules(rules []v1.JWTRule) []*security.JWTRule {
-	var out []*security.JWTRule
-	for _, j := range rules {
-		out = append(out, &security.JWTRule{
+// scopesClaim is where Entra ID lists a token's scopes, with spaces between them. Istio splits only the claims scope and permission by itself.
+const scopesClaim = "scp"
+
+func jwtRules(access plan.Access, out output) (rules []*security.JWTRule) {
+	var spaceDelimited []string
+	if access.HasCondition(v1.ClaimKey(scopesClaim)) && out.cluster.Istio.Supports(28) {
+		spaceDelimited = []string{scopesClaim}
+	}
+	for _, j := range access.JWT {
+		rules = append(rules, &security.JWTRule{
 			Issuer: j.Issuer, JwksUri: j.JWKSURI, Jwks: j.JWKS,
-			Audiences: j.RequiredAudiences(), ForwardOriginalToken: j.ForwardOriginalToken,
+			Audiences: j.RequiredAudiences(), ForwardOriginalToken: j.ForwardOriginalToken, SpaceDelimitedClaims: spaceDelimited,
 		})
 	}
-	return out
+	return rules
 }
 
 func workloadSelector(labels map[string]string) *apitype.WorkloadSelector {

@@ -39,7 +39,7 @@ func waypointTargets(s *plan.Service) []*apitype.PolicyTargetReference {
 func addWaypointPolicies(s *plan.Service, out output) {
 	for _, access := range s.Ambient.Waypoint.Access {
 		if len(access.JWT) > 0 {
-			spec := &security.RequestAuthentication{TargetRefs: waypointTargets(s), JwtRules: jwtRules(access.JWT)}
+			spec := &security.RequestAuthentication{TargetRefs: waypointTargets(s), JwtRules: jwtRules(access, out)}
 			out.addNamed(resource.RequestAuthentication, s.Namespace,
 				naming.Copy(naming.Object(access.Service, roleMain), s.Path), spec, access.Service)
 		}

@@ -18,6 +18,16 @@ type Access struct {
 	Policies []Policy
 }
 
+// HasCondition reports whether a rule of any policy has a condition with key.
+func (a Access) HasCondition(key string) bool {
+	hasKey := func(s Scope) bool {
+		return slices.ContainsFunc(s.Conditions, func(c v1.Condition) bool { return c.Key == key })
+	}
+	return slices.ContainsFunc(a.Policies, func(p Policy) bool {
+		return slices.ContainsFunc(p.Rules, func(r AccessRule) bool { return slices.ContainsFunc(r.Scopes, hasKey) })
+	})
+}
+
 // A Policy allows or denies the calls that match one of its rules. If at least one ALLOW policy exists, any
 // call that no ALLOW policy matches is refused.
 type Policy struct {

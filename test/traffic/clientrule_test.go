@@ -178,3 +178,30 @@ func TestEndUsers(t *testing.T) {
 		}
 	}
 }
+
+// TestScopesInOneClaim uses tokens as Entra ID issues them, with all scopes in the one string scp.
+func TestScopesInOneClaim(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a := m.Cluster(t, "a")
+	a.Service(t, "catalog", servicePort("http", 8080, 8080))
+	a.Pod(t, mesh.PodConfig{App: "catalog"})
+	frontend := a.Pod(t, mesh.PodConfig{App: "frontend"})
+	key := accesstest.NewIssuer(t).Key()
+	publicKey, err := json.Marshal(key.Public())
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.Apply(t, groupDoc("", "catalog a", "frontend a")+
+		serviceDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, targetPort: 8080, protocol: HTTP, jwt: [{issuer: entra, jwks: '{"keys": [%s]}'}]`, publicKey))+
+		clientDoc("catalog", "frontend")+
+		allowDoc("catalog", "frontend", "read", `users: [{issuer: entra, claims: {scp: [items.read]}}]`)+
+		denyDoc("catalog", "frontend", "guests", `when: [{key: "request.auth.claims[scp]", values: [guest]}]`))
+
+	var cases []callCase
+	for scopes, want := range map[string]int{"items.read": 200, "profile items.read": 200, "profile": 403, "items.read guest": 403} {
+		token := accesstest.Sign(t, "ES256", key, map[string]any{"iss": "entra", "sub": "ann", "scp": scopes})
+		cases = append(cases, callCase{frontend, "GET http://catalog.${NS}.mesh.internal:8080/items\nAuthorization: Bearer " + token, want})
+	}
+	expectCases(t, cases)
+}
