@@ -171,7 +171,7 @@ func TestLargeFolder(t *testing.T) {
 	}
 	base := doc("Cluster", "name: dc-1, labels: {tier: dc}", "") + doc("Cluster", "name: dc-2, labels: {tier: dc}", "") + group("prod")
 	stored := base + service("prod", "GET /a, POST /b")
-	changed := base + service("prod", "GET /a")
+	changed, widened := base+service("prod", "GET /a"), base+service("prod", "GET /a, POST /b, PUT /b")
 
 	url := newClient(t, mustStart(t)).URL()
 	rollout := "apply --rollout " + testfile.Temp(t, "waves: [{percent: 50}]\nsoak: 1h")
@@ -194,14 +194,13 @@ func TestLargeFolder(t *testing.T) {
 	compare("a removed client rule", changed, 1)
 	compare("a service in a new group", stored+group("test")+service("test", "GET /a"), 1)
 
-	got := run(strings.NewReplacer("kind: Cluster", "kind: Group", "spec: {}", "spec: {namespace: default}").Replace(filler.String())+changed, rollout)
+	got := run(strings.NewReplacer("kind: Cluster", "kind: Group", "spec: {}", "spec: {namespace: default}").Replace(filler.String())+widened, rollout)
 	got.Stderr = varying.ReplaceAllString(got.Stderr, "")
 	want := result{cli.ExitRefused, "", "meshwright: 409 Conflict: a rollout can change at most 2000 objects, and this write changes 2001: change fewer objects at a time, or apply them without a rollout\n"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("a rollout that adds many groups (-want +got):\n%s", diff)
 	}
 
-	widened := strings.Replace(stored, "POST", "PUT", 1)
 	for _, want := range []string{"started   rollout 2\n", "running   rollout 2\nunchanged 2004 objects\n"} {
 		if got := run(filler.String()+widened, rollout); got.Code != 0 || !strings.HasSuffix(got.Stdout, want) {
 			t.Errorf("got %+v, want %q", got, want)

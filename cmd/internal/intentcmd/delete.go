@@ -25,8 +25,8 @@ command shows such effects first, and asks whether to continue. Otherwise, or wi
 
 Deleting a client, a rule or a route removes it from its service's document on the hub. Remove it from your files too,
 or the next apply restores it. If the document belongs to an apply set, giving back the access requires a confirmation.
-Deleting a client never widens access. If the group or a route also names the client, or if its absence would open a call,
-it stays in the document with ` + "`allow: []`" + ` and its deny rules. Write the same in your files.
+Deleting a client never widens access. If the group or a route also names the client, or if its absence would open a
+call, it stays in the document with ` + "`allow: []`" + ` and its deny rules. Write the same in your files.
 
 A deleted intent remains in effect on a cluster until the cluster receives the deletion. To list those clusters, run
 ` + "`meshwright status KIND NAME`" + `. To wait for them, run ` + "`meshwright wait --for=deleted KIND NAME`" + `.

@@ -3,7 +3,7 @@
 20 sites, first apply: 882460
 20 sites, plan a site: 360736
 20 sites, quarantine a site: 106959
-20 sites, revoke a client: 24207
+20 sites, revoke a client: 31231
 20 sites, the core's address: 307487
 20 sites, why --callers: 93690
 80 sites, a route in the core: 254209
@@ -11,7 +11,7 @@
 80 sites, first apply: 3479458
 80 sites, plan a site: 1109626
 80 sites, quarantine a site: 317143
-80 sites, revoke a client: 76581
+80 sites, revoke a client: 101153
 80 sites, the core's address: 1140029
 80 sites, why --callers: 359231
 chain, add a rule: 7995
@@ -33,7 +33,7 @@ company, get services: 23381
 company, graph: 18001
 company, plan a cluster: 695995
 company, quarantine: 241178
-company, revoke a client: 10198
+company, revoke a client: 12369
 company, unchanged apply: 148140
 company, validate: 508799
 manufacturer, a center's bundle: 122173
