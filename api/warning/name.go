@@ -248,6 +248,8 @@ const (
 	SidecarScopeIgnored Name = "SidecarScopeIgnored"
 	// SplitClusterIgnored means that a route's split can't send calls to the cluster that it names.
 	SplitClusterIgnored Name = "SplitClusterIgnored"
+	// VersionUnpinned means that a route chooses a version for some calls, while the other calls reach any version.
+	VersionUnpinned Name = "VersionUnpinned"
 	// VersionWithoutPods means that a route sends calls to a version, but none of the service's pods in a cluster has its labels.
 	VersionWithoutPods Name = "VersionWithoutPods"
 )
@@ -546,7 +548,8 @@ var Names = []Name{
 	SharedHostIncomplete,
 
 	LoadBalancingIgnored, LocalityWeightsIgnored, MirrorIgnored, RouteClientIgnored,
-	RouteUnreachable, SettingNeedsMesh, SidecarScopeHidesHost, SidecarScopeIgnored, SplitClusterIgnored, VersionWithoutPods,
+	RouteUnreachable, SettingNeedsMesh, SidecarScopeHidesHost, SidecarScopeIgnored, SplitClusterIgnored, VersionUnpinned,
+	VersionWithoutPods,
 
 	AmbientCallsRedirected, AmbientCIDRsIgnored, AmbientClusterUnsupported, AmbientEgressUnsupported, AmbientFailoverUnsupported,
 	AmbientPortsUnreachable, AmbientRemoteCallsUnsupported, AmbientResourceUnsupported, InstallerMissing,

@@ -146,3 +146,47 @@ func changedObjects(before, after string) string {
 	}
 	return lines.String()
 }
+
+// TestHalfOpenSettings plans versions of a service, and expects a part of each refusal, or none.
+func TestHalfOpenSettings(t *testing.T) {
+	const (
+		strip   = "routes: [{name: strip, match: [{path: {prefix: /api/}}, {path: {exact: /api}}], rewrite: {path: /}}], "
+		v1, v2  = "{weight: 100, version: {labels: {v: '1'}}}", "{weight: 100, version: {labels: {v: '2'}}}"
+		testers = "{name: testers, match: [{headers: {x-tester: {exact: 'yes'}}}], split: [" + v2 + "]}"
+		office  = "expose: {hosts: [api.example]}, clients: [{name: office, cidrs: [192.0.2.0/24]}]"
+	)
+	hub := hubAt(t, mustStart(t))
+	hub.run("apply", "-f", faultyFleet)
+	apply := func(spec string, flags ...string) result {
+		document := "{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: port, project: shop, group: prod}, " +
+			"spec: {labels: {app: api}, port: 80, targetPort: 80, protocol: HTTP, " + spec + "}}"
+		return meshwright(document, hub.env(), append([]string{"apply", "-f", "-", "--confirm"}, flags...)...)
+	}
+	if got := apply(strip + "clients: [web]"); got.Code != cli.ExitOK {
+		t.Fatalf("%+v", got)
+	}
+
+	for spec, want := range map[string]string{
+		strip + "clients: [{name: web, deny: ['* /api/admin']}]":                        "write /admin",
+		strip + "clients: [web, {name: job, app: web, allow: ['GET /api/items/{*}']}]":  "write /items/{*}",
+		strip + "clients: [web, {name: job, app: web, allow: [GET /api]}]":              "write /\n",
+		strip + "clients: [{name: web, deny: ['* /api/admin', '* /admin']}]":            "",
+		strip + "clients: [{name: web, allow: [GET /items, 'GET /api*', 'GET *.css']}]": "",
+
+		"routes: [{name: r, match: [{path: {prefix: /v1/}}], rewrite: {path: /v1/old/}}], clients: [{name: web, allow: [GET /v1/old/a]}]":      "",
+		"routes: [{name: r, match: [{path: {prefix: /v1/}, methods: [PUT]}], rewrite: {path: /}}], clients: [{name: web, allow: [GET /v1/a]}]": "",
+
+		"clients: [web], routes: [" + testers + "]":                                                                           "ordinary calls reach that version too",
+		"clients: [web], routes: [{name: copy, mirror: {version: {labels: {v: '2'}}}}]":                                       "ordinary calls reach that version too",
+		"clients: [web], routes: [{name: all, split: [{weight: 90, cluster: a}, {weight: 10, version: {labels: {v: '2'}}}]}]": "ordinary calls reach that version too",
+		"clients: [web], routes: [" + testers + ", {name: all, split: [" + v1 + "]}]":                                         "",
+
+		"authorization: audit, " + office: "with authorization: audit, callers outside the mesh need no token, and may call from any address",
+		office:                            "",
+	} {
+		got := apply(spec, "--dry-run")
+		if isRefused := got.Code == cli.ExitRefused; isRefused != (want != "") || !strings.Contains(got.Stdout+got.Stderr, want) {
+			t.Errorf("%s: want %q, got %+v", spec, want, got)
+		}
+	}
+}

@@ -574,7 +574,8 @@ Route catalog/moved: {match: [{path: {exact: /items/2}}], redirect: {path: /item
 Route catalog/old: {match: [{path: {prefix: /v1/}}], rewrite: {path: /items/}}
 Route catalog/lost: {match: [{path: {exact: /items/4}}], split: [{weight: 100, version: {labels: {app: other}}}]}
 Route catalog/beta: {match: [{path: {exact: /items/5}, headers: {x-beta: {exact: "1"}}}], rewrite: {path: /beta}}
-Route catalog/canary: {match: [{path: {exact: /items/6}}], split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]}`)
+Route catalog/canary: {match: [{path: {exact: /items/6}}], split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]}
+Route catalog/rest: {split: [{weight: 100, version: {labels: {version: v1}}}]}`)
 	s.ask("frontend catalog GET /items/1", "refused Aborted")
 	s.ask("frontend catalog GET /items/7?flaky=yes", "unknown Aborted")
 	s.check("frontend catalog GET /items/7?flaky=no", "allowed Client")

@@ -17,7 +17,7 @@ const maxFaults = 20
 // newFaults reports the settings that the write introduces, and that are certainly void or wider than they say. It omits
 // those of the services in consented. [Consent.ToAll] does not cover them, because a pipeline may set it for every commit.
 func (w *write) newFaults(ctx context.Context, consented []intent.Path) (report guard.LossReport, _ error) {
-	isUrgent := w.decision.Reverted != "" || (w.decision.RevokesInGroups && !lint.OnlyDeniesNothing(w.diff.Changes))
+	isUrgent := w.decision.Reverted != "" || (w.decision.RevokesInGroups && !lint.OnlyDeniesNothing(w.diff))
 	if len(w.Documents) == 0 || isUrgent {
 		return report, nil
 	}

@@ -82,7 +82,8 @@ func startMigration(t *testing.T) *migration {
 		routes: [{name: canary, match: [{path: {prefix: /items/new}}], split: [{weight: 100, version: {labels: {app: canary}}}]}],
 		clients: [{name: reader, allow: [GET /items/*]}, {name: till, deny: [{name: admin, paths: [/admin]}]}]`)+
 		serviceDoc("orders", jwt+`, expose: {hosts: [orders.example]},
-		clients: [{name: till, allow: [{name: ann, users: [{issuer: login, subjects: [ann]}]}]}]`))
+		clients: [{name: till, allow: [{name: ann, users: [{issuer: login, subjects: [ann]}]}]}]`),
+		mesh.Expand(t, "--confirm=group/${NS}/prod")) // only the canary's pods have a version label
 	waitForSync(t, m)
 	s.restartServers(false)
 	s.restartClients(false)

@@ -131,11 +131,11 @@ func Namespace(t testing.TB) string {
 func Expand(t testing.TB, text string) string { return strings.ReplaceAll(text, "${NS}", Namespace(t)) }
 
 // Apply runs `meshwright apply` on documents after passing them through [Expand] and [meshwright.Node.Compose].
-// It passes --confirm, because tests deliberately move apps and open up services. It returns the output, including
+// It passes --confirm unless flags do, because tests deliberately move apps and open up services. It returns the output, including
 // warnings, and does not wait for the clusters.
 func (m *Mesh) Apply(t testing.TB, documents string, flags ...string) string {
 	t.Helper()
-	out, err := m.TryApply(t, documents, append(flags, "--confirm")...)
+	out, err := m.TryApply(t, documents, append([]string{"--confirm"}, flags...)...)
 	if err != nil {
 		t.Fatalf("meshwright apply: %v\n%s", err, out)
 	}

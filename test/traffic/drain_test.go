@@ -17,7 +17,8 @@ import (
 // whose first labels are in want.
 func applyDraining(t *testing.T, m *mesh.Mesh, documents string, want ...string) {
 	t.Helper()
-	plan := m.Apply(t, documents, "--dry-run")
+	confirm := mesh.Expand(t, "--confirm=group/${NS}/prod") // a version for only the HTTP calls needs the name
+	plan := m.Apply(t, documents, "--dry-run", confirm)
 	var got []string
 	for _, match := range regexp.MustCompile(`! open .*connections to ([\w-]+)\.`).FindAllStringSubmatch(plan, -1) {
 		got = append(got, match[1])
@@ -25,7 +26,7 @@ func applyDraining(t *testing.T, m *mesh.Mesh, documents string, want ...string)
 	if !slices.Equal(got, want) {
 		t.Errorf("the plan closes the connections to %q, want %q:\n%s", got, want, plan)
 	}
-	m.Apply(t, documents)
+	m.Apply(t, documents, confirm)
 }
 
 // TestCallerDrains checks that a service's first HTTP route leaves its TCP connections open, under both names and from

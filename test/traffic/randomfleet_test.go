@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -77,7 +78,11 @@ func (f *randomFleet) set(t *testing.T, path, spec string) {
 	if !intent.Path(randomGroup + path).IsEntry() {
 		body = f.mesh.Hub.Compose(t, intentDoc(randomGroup+path, spec))
 	}
-	f.mesh.Hub.Put(t, randomGroup+path, body)
+	// Only the group's name confirms a route to a version, while the other calls reach any version.
+	status, answer, err := f.mesh.Hub.Send(http.MethodPut, randomGroup+path+"?confirm=group/plan/prod", body)
+	if err != nil || status >= http.StatusMultipleChoices {
+		t.Fatalf("PUT %s: %d %s %v", path, status, answer, err)
+	}
 	f.specs[path] = spec
 }
 

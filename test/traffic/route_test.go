@@ -94,7 +94,7 @@ func TestRoutingRules(t *testing.T) {
 	rule("wide", "to-a", "split: [{weight: 100, cluster: edge/a, version: {labels: {version: v2}}}]")
 	rule("wide", "to-b", "split: [{weight: 100, cluster: edge/b}]")
 	rule("wide", "shares", "split: [{weight: 90, cluster: edge/a}, {weight: 10, cluster: edge/b}]")
-	m.Apply(t, intents)
+	m.Apply(t, intents, mesh.Expand(t, "--confirm=group/${NS}/prod")) // the other calls to wide reach any version
 
 	// check waits until f passes for each caller and service name. f receives a unique path element on each
 	// attempt.

@@ -3,12 +3,9 @@ package rollout
 import (
 	"slices"
 
-	"k8s.io/apimachinery/pkg/util/sets"
-
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/diff"
@@ -19,11 +16,11 @@ import (
 func CheckFirstCanary(d *diff.Diff, steps []waves.Step) error {
 	for _, unit := range d.Units() {
 		before, after := d.Old.Get(unit), d.New.Get(unit)
-		if unit.Kind() != intent.KindService || before == nil || after == nil || routesAllCallsToVersions(d.Old, before) {
+		if unit.Kind() != intent.KindService || before == nil || after == nil || topology.RoutesAllCallsToVersions(d.Old, before) {
 			continue
 		}
-		versions := routedVersions(d.New, after)
-		if versions.Len() < 2 || routedVersions(d.Old, before).IsSuperset(versions) {
+		versions := topology.RoutedVersions(d.New, after)
+		if versions.Len() < 2 || topology.RoutedVersions(d.Old, before).IsSuperset(versions) {
 			continue
 		}
 		isHeld := func(cluster intent.Path) bool {
@@ -37,32 +34,6 @@ func CheckFirstCanary(d *diff.Diff, steps []waves.Step) error {
 		}
 	}
 	return nil
-}
-
-func routesAllCallsToVersions(st *state.State, service *intent.Object) bool {
-	route := topology.CatchAllRoute(st, topology.IntentsOfService(st, service))
-	if route == nil {
-		return false
-	}
-	split := route.RouteSpec().Split
-	return len(split) > 0 && !slices.ContainsFunc(split, func(s v1.Split) bool { return s.Version == nil })
-}
-
-// routedVersions returns the labels of the versions to which a service's routes send or mirror calls.
-func routedVersions(st *state.State, service *intent.Object) sets.Set[string] {
-	versions := sets.New[string]()
-	for route := range topology.RulesOfService(st, service) {
-		spec := route.RouteSpec()
-		for _, s := range spec.Split {
-			if s.Version != nil {
-				versions.Insert(intent.FormatLabels(s.Version.Labels))
-			}
-		}
-		if m := spec.Mirror; m != nil && m.Version != nil {
-			versions.Insert(intent.FormatLabels(m.Version.Labels))
-		}
-	}
-	return versions
 }
 
 // callingClusters returns the clusters of a service's clients, and its own clusters if callers there need not be clients.

@@ -84,7 +84,7 @@ var lenientWarnings = []warning.Name{
 
 	// The hub refuses these faults if they are new, and only the hub knows whether they are already stored.
 	warning.AudiencesMissing, warning.ClientMatchesGateway, warning.OutsideLimitIgnored, warning.TargetPortMissing,
-	warning.TokenNotRequired, warning.ValueNeverMatches,
+	warning.TokenNotRequired, warning.ValueNeverMatches, warning.VersionUnpinned,
 }
 
 // print writes the report, and returns an error if the files must be corrected.

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"github.com/meshwright/meshwright/api/intent"
-	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
@@ -15,13 +14,14 @@ func limitsOutsideCallers(st *state.State, service *intent.Object) bool {
 	return spec.IsExposed() && (len(spec.JWT) > 0 || topology.ListsAddresses(st, service))
 }
 
-// cancelledLimits finds the restrictions on outside callers that authorization: open cancels.
+// cancelledLimits finds the restrictions on outside callers that an open or audited service doesn't enforce.
 func cancelledLimits(st *state.State, service *intent.Object) []fault {
-	if service.ServiceSpec().Authorization != v1.AuthorizeOpen || !limitsOutsideCallers(st, service) {
+	if intent.RestrictsCallers(service) || !limitsOutsideCallers(st, service) {
 		return nil
 	}
 	return []fault{{Problem: plan.NewProblem(warning.OutsideLimitIgnored, service.Path,
-		"with authorization: open, callers outside the mesh need no token, and may call from any address: set authorization to clients, or remove jwt, cidrs and outsideCallers")}}
+		"with authorization: %s, callers outside the mesh need no token, and may call from any address: set authorization to clients, or remove jwt, cidrs and outsideCallers",
+		service.ServiceSpec().Authorization)}}
 }
 
 // gatewayClientWarnings warns about the clients that have an ingress gateway's identity, if outside callers are restricted.

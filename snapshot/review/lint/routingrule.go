@@ -38,6 +38,22 @@ func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	return slices.DeleteFunc(out, func(p plan.Problem) bool { return !p.Intent.IsWithin(service.Path) })
 }
 
+// unpinnedVersions finds a service whose routes choose a version for some calls or copies, while the other calls reach any version.
+func unpinnedVersions(st *state.State, service *intent.Object) (out []fault) {
+	if topology.RoutesAllCallsToVersions(st, service) {
+		return nil
+	}
+	for route := range topology.RoutingRules(st, service.Path) {
+		spec := route.RouteSpec()
+		mirrorsToOwnVersion := spec.Mirror != nil && spec.Mirror.Version != nil && spec.Mirror.Service == ""
+		if mirrorsToOwnVersion || slices.ContainsFunc(spec.Split, func(share v1.Split) bool { return share.Version != nil }) {
+			return []fault{{Problem: plan.NewProblem(warning.VersionUnpinned, route.Path,
+				"this route names a version, but ordinary calls reach that version too: give the service a route without match, in whose split each share names a version, such as the current one")}}
+		}
+	}
+	return nil
+}
+
 // matchWarnings warns of methods in r that match fewer calls than they seem to.
 func matchWarnings(r plan.RoutingRule) (out []plan.Problem) {
 	for _, m := range r.Spec.Match {

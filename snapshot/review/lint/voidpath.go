@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -102,27 +103,29 @@ func checkLiteralPath(about intent.Path, path, remedy string) (_ plan.Problem, i
 
 // OnlyDeniesNothing reports whether the changes within groups only add deny rules, or paths in such rules, that no request can match. Such a
 // write looks like a revocation, but revokes nothing.
-func OnlyDeniesNothing(changes []state.Change) bool {
-	for _, c := range changes {
+func OnlyDeniesNothing(d *diff.Diff) bool {
+	for _, c := range d.Changes {
 		if c.Path.Group() == "" {
 			continue
 		}
 		if c.Path.Kind() != intent.KindClientRule || c.New == nil || c.New.ClientRuleSpec().Action != v1.Deny {
 			return false
 		}
-		after := withoutVoidPaths(c.New)
-		if len(after.Paths) > 0 && (c.Old == nil || !intent.IsSameEncoded(withoutVoidPaths(c.Old), after)) {
+		after := withoutVoidPaths(d.New, c.New)
+		if len(after.Paths) > 0 && (c.Old == nil || !intent.IsSameEncoded(withoutVoidPaths(d.Old, c.Old), after)) {
 			return false
 		}
 	}
 	return true
 }
 
-func withoutVoidPaths(rule *intent.Object) v1.ClientRuleSpec {
+func withoutVoidPaths(st *state.State, rule *intent.Object) v1.ClientRuleSpec {
+	routes := rewritingRoutes(st, st.Get(rule.Path.Service()))
 	spec := *rule.ClientRuleSpec()
 	spec.Paths = slices.DeleteFunc(slices.Clone(spec.Paths), func(path string) bool {
 		_, isVoid := checkRulePath(rule.Path, path)
-		return isVoid && !mayMeanDotFiles(path)
+		_, route := findVoidRewrite(st, routes, rule, path)
+		return (isVoid && !mayMeanDotFiles(path)) || route != ""
 	})
 	return spec
 }
