@@ -50,7 +50,8 @@ func onlyNarrowsClient(old, next *state.State, client intent.Path) bool {
 	if before == nil || after == nil || !intent.RestrictsCallers(after) {
 		return false
 	}
-	isExposed := slices.ContainsFunc(topology.IntentsOfService(next, after), func(in *intent.Object) bool { return in.ServiceSpec().IsExposed() })
+	exposes := func(in *intent.Object) bool { return in.ServiceSpec().IsExposed() }
+	isExposed := slices.ContainsFunc(topology.IntentsOfService(next, after), exposes)
 	opensToAllAddresses := isExposed && topology.ListsAddresses(old, before) && !topology.ListsAddresses(next, after)
 	return !opensToAllAddresses && !opensToPeers(old, next, client) && clientVersion{next, client}.isWithin(clientVersion{old, client})
 }
