@@ -27,7 +27,8 @@ func rewrittenRules(st *state.State, service *intent.Object) (out []fault) {
 			if rewritten, route := findVoidRewrite(st, routes, o, path); route != "" {
 				out = append(out, fault{
 					Problem: plan.NewProblem(warning.ValueNeverMatches, o.Path,
-						"the path %s never matches, because route %s rewrites it first, and rules see the rewritten path: write %s", path, route.Name(), rewritten),
+						"the path %s never matches, because route %s rewrites it first, and rules see the rewritten path: write %s",
+						path, route.Name(), rewritten),
 					subject:   o.Path.Parent().Name() + " " + string(rule.Action) + " " + path,
 					isExcused: service.ServiceSpec().Authorization == v1.AuthorizeOpen,
 				})
