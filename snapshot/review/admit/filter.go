@@ -40,7 +40,8 @@ func proxyFilter(policies []Object, cluster *v1.ClusterSpec) filter {
 	for _, o := range OfType(policies, resource.AuthorizationPolicy) {
 		var given term
 		if o.Doubt != "" {
-			given = term{assume(fmt.Sprint(o.Namespace, "/", o.Name, o.Labels, SelectorOf(o), ambient.Targets(o.Spec), " applies, although it ", o.Doubt))}
+			policy := fmt.Sprint(o.Namespace, "/", o.Name, o.Labels, SelectorOf(o), ambient.Targets(o.Spec))
+			given = term{assume(policy + " applies, although it " + o.Doubt)}
 		}
 
 		switch ActionOf(o) {
