@@ -38,7 +38,8 @@ func TestRevocationBeforeWaves(t *testing.T) {
 		},
 		"a neighbor that would open a call": {
 			version{stock: "clients: [kiosk, {name: web, serviceAccount: pay, namespaces: [prod, x]}]"},
-			version{stock: "clients: [{name: web, serviceAccount: pay, namespaces: [x]}], " + slowRoute}, "",
+			version{stock: "clients: [{name: web, serviceAccount: pay, namespaces: [x]}], " + slowRoute},
+			"",
 		},
 
 		"a group-wide client of a service that opens": {
@@ -52,7 +53,8 @@ func TestRevocationBeforeWaves(t *testing.T) {
 			version{stock: "clients: [{name: kiosk, allow: [GET /call-a]}]"}, version{stock: "clients: [" + timed + "}]"}, "/call-a 2099-01-01T00:00:00Z sa/kiosk",
 		},
 		"a time for a group-wide client, and a grant": {
-			version{group: "clients: [kiosk]", stock: "clients: [till]"}, version{group: "clients: [kiosk]", stock: "clients: [web, " + timed + "}]"},
+			version{group: "clients: [kiosk]", stock: "clients: [till]"},
+			version{group: "clients: [kiosk]", stock: "clients: [web, " + timed + "}]"},
 			"2099-01-01T00:00:00Z sa/kiosk",
 		},
 	} {
