@@ -87,6 +87,7 @@ func (p *service) limitedPorts(x *Ingress) (ports []string) {
 }
 
 // clientsMatchingGateway returns the clients of a pod port that are declared as apps, but have an ingress gateway's identity.
+// It includes those that allow nothing, so that blocking a client doesn't lift the filter.
 func (p *service) clientsMatchingGateway(port string) (clients []intent.Path) {
 	gateways := p.clusterSpec.GatewaysOf(v1.Ingress)
 	for _, in := range p.servicesWithCommonPods() {
@@ -96,7 +97,7 @@ func (p *service) clientsMatchingGateway(port string) (clients []intent.Path) {
 		for o := range p.state.List(intent.KindClient, in.Path) {
 			namespaces := p.state.ClientNamespaces(o)
 			for _, g := range gateways {
-				if slices.Contains(namespaces, g.Namespace) && p.admitsAsGateway(o, g) {
+				if slices.Contains(namespaces, g.Namespace) && p.matchesGateway(o, g) {
 					clients = append(clients, o.Path)
 				}
 			}
@@ -105,11 +106,10 @@ func (p *service) clientsMatchingGateway(port string) (clients []intent.Path) {
 	return slices.Compact(clients)
 }
 
-// admitsAsGateway reports whether the ALLOW rules of a client in the namespace of gateway g match that gateway.
-func (p *service) admitsAsGateway(client *intent.Object, g *v1.Gateway) bool {
+// matchesGateway reports whether a client in the namespace of gateway g has that gateway's identity.
+func (p *service) matchesGateway(client *intent.Object, g *v1.Gateway) bool {
 	c := NewClient(p.state, client)
-	hasAccount := c.ServiceAccount == "" || slices.Contains(gatewayAccounts(g), c.ServiceAccount)
-	if !hasAccount || len(topology.RulesOfClient(p.state, c.Path, v1.Allow)) == 0 {
+	if c.ServiceAccount != "" && !slices.Contains(gatewayAccounts(g), c.ServiceAccount) {
 		return false
 	}
 	domains := c.DomainsAt(p.state, p.cluster.Path)
@@ -219,6 +219,9 @@ func GatewayFaults(st *state.State, svc, cluster *intent.Object) []Problem {
 	x := newIngress(p, nil)
 	for _, port := range p.limitedPorts(x) {
 		for _, client := range p.clientsMatchingGateway(port) {
+			if len(topology.RulesOfClient(st, client, v1.Allow)) == 0 {
+				continue
+			}
 			out.problem(warning.ClientMatchesGateway, client,
 				"the client has the identity of an ingress gateway, and its rules would apply to outside callers, whom %s restricts by cidrs or jwt: give the client a serviceAccount of its own, or remove it, and let a client with cidrs allow those calls",
 				svc.Path)

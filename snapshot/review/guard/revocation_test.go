@@ -37,7 +37,7 @@ func TestRevocationsOpenNothing(t *testing.T) {
 		count = 150
 	}
 	trial := newRevocationTrial(t)
-	for _, seed := range seeds.New(cmp.Or(count, 2000)) {
+	for _, seed := range append(seeds.New(cmp.Or(count, 2000)), foundSeeds...) {
 		g := shopGenerator{rand.New(rand.NewPCG(seed, 0))}
 		s := g.shop()
 		trial.seed = seed
@@ -65,6 +65,9 @@ func TestRevocationsOpenNothing(t *testing.T) {
 		}
 	}
 }
+
+// foundSeeds have each shown a fault that is rare among random shops.
+var foundSeeds = []uint64{2262, 100549, 102893, 103821, 200688, 301599, 410575}
 
 var shopCount = flag.Int("shops", 0, "the number of random shops in TestRevocationsOpenNothing")
 
