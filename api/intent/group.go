@@ -23,7 +23,7 @@ type GroupSpec struct {
 	// Undeclared says whether the group closes its namespace. See docs/design/authorization.md#closed-namespaces.
 	Undeclared v1.UndeclaredMode `json:"undeclared,omitempty"`
 	// SidecarScope generates a Sidecar resource for the namespace, so that its proxies receive configuration
-	// only for the services that clients in the namespace may call.
+	// only for the services that clients in the namespace may call, and for the project's open and audited services.
 	SidecarScope bool `json:"sidecarScope,omitempty"`
 	// GatewayAPI generates Kubernetes Gateway API objects instead of Istio's Gateway and VirtualService
 	// wherever they can express the same configuration.

@@ -19,7 +19,7 @@ type Preview struct {
 	// The documents that contain these objects, as YAML. `before` or `after` is empty if the document does not exist
 	// at that point.
 	Documents []DocumentChange `json:"documents,omitempty"`
-	// The write's effects on calls. Empty if no call changes.
+	// The write's effects on declared calls, and on calls to open services. `notes` describes the other calls.
 	Traffic []CallChange `json:"traffic"`
 	Drains  []Drain      `json:"drains,omitempty"` // the open connections that would be closed, because proxies replace their listeners
 	// Effects that are not tied to a declared call: other pod ports that open or close, and services whose identity

@@ -46,12 +46,15 @@ type GroupSpec struct {
 	DataPlane DataPlane `json:"dataPlane,omitempty"`
 	// Generates an Istio Sidecar resource for the namespace on each cluster where the group's apps run, which reduces
 	// the configuration that each sidecar receives. Sidecars then receive only the configuration of Istio's root
-	// namespace and of the destinations that the namespace is declared to call: services, external services, and
-	// ServiceEntries in IstioResources.
+	// namespace, of the project's open and audited services on their cluster, and of the destinations that the namespace is
+	// declared to call: services, external services, and ServiceEntries in IstioResources.
+	//
+	// A sidecar calls any other Service without mutual TLS and without its routes, so the call fails if that Service requires
+	// mutual TLS. This includes undeclared Services, and other projects' open services. To keep calling one, declare a client.
 	//
 	// The Sidecar applies to the whole namespace. It therefore also includes the services that are called by other
 	// groups' apps in this namespace, and the namespace can't have another Sidecar without a workloadSelector. This
-	// setting is not access control: it doesn't restrict which services the apps may call.
+	// setting is not access control, because an app can bypass its own sidecar.
 	SidecarScope bool `json:"sidecarScope,omitempty"`
 	// Exposes the group's services to clients outside the mesh with Kubernetes Gateway API objects (Gateway, HTTPRoute
 	// and so on) instead of Istio's Gateway and VirtualService, wherever the Gateway API can express the same behavior.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -74,6 +75,22 @@ func SidecarScopeGroups(s *state.State, namespace string) iter.Seq[*intent.Objec
 // HasSidecarScope reports whether any group in namespace sets sidecarScope.
 func HasSidecarScope(s *state.State, namespace string) bool {
 	return s.Has(state.BySidecarScope, namespace)
+}
+
+// UsesSidecarScope reports whether any group sets sidecarScope.
+func UsesSidecarScope(s *state.State) bool {
+	for range s.LookupPrefix(state.BySidecarScope, "") {
+		return true
+	}
+	return false
+}
+
+// ScopedNamespacesOf returns the namespaces of a project's groups in which any group sets sidecarScope, in sorted order.
+func ScopedNamespacesOf(s *state.State, project intent.Path) (namespaces []string) {
+	for group := range s.List(intent.KindGroup, project) {
+		namespaces = append(namespaces, group.GroupSpec().Namespace)
+	}
+	return slices.DeleteFunc(sorted.Unique(namespaces), func(namespace string) bool { return !HasSidecarScope(s, namespace) })
 }
 
 // SidecarScopeGroup returns the group for which the namespace's Sidecar on cluster is generated, or nil. It is

@@ -85,9 +85,27 @@ func (f *finder) addSidecarGroupsOn(st *state.State, namespace string, clusters 
 
 // addSidecarGroups adds the groups whose Sidecars list an affected unit's hosts. If a change to the group
 // itself affects a Sidecar, [finder.addGroupsInSameNamespace] finds the group.
-func (f *finder) addSidecarGroups(states ...*state.State) {
-	for st, o := range f.foundIn(states) {
+func (f *finder) addSidecarGroups(old, next *state.State) {
+	type projectIn struct {
+		state   *state.State
+		project intent.Path
+	}
+	servers := map[projectIn][][]intent.Path{} // of the open and audited services whose hosts may change
+	for st, o := range f.foundIn([]*state.State{old, next}) {
 		f.addSidecarGroupsFor(st, o)
+
+		isOpen := o.Kind() == intent.KindService && !intent.RestrictsCallers(o)
+		if isOpen && topology.UsesSidecarScope(st) && (len(f.touched) > 0 || !plan.KeepsOpenHosts(old, next, o.Path)) {
+			key := projectIn{st, o.Path.Project()}
+			servers[key] = append(servers[key], topology.ServerClusters(st, o))
+		}
+	}
+
+	for key, lists := range servers {
+		clusters := state.UniteClusters(lists...)
+		for _, namespace := range topology.ScopedNamespacesOf(key.state, key.project) {
+			f.addSidecarGroupsOn(key.state, namespace, clusters)
+		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // addSidecar adds a Sidecar that limits the proxy configuration in a group's namespace to the services that the
-// namespace's declared clients may call on this cluster. It has no workloadSelector and does not set
+// namespace's apps may call on this cluster. It has no workloadSelector and does not set
 // outboundTrafficPolicy, so it limits which hosts proxies are configured with, not which hosts they may call.
 func addSidecar(g *plan.Group, out output) {
 	hosts := slices.Clone(g.SidecarScope.Hosts)

@@ -69,7 +69,7 @@ func CountChanges(p *response.Preview) string {
 	}
 
 	switch {
-	case p.IsIncomplete():
+	case p.IsIncomplete(), len(p.Traffic) == 0 && len(p.Notes) > 0: // notes describe the calls that no client declares
 		return documents + ", " + Count(clusters, "cluster") + " and an unknown number of calls change" + end
 	case len(p.Objects)+len(p.Documents)+len(p.Traffic)+clusters == 0:
 		return "Nothing changes" + end

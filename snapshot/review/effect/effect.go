@@ -53,7 +53,7 @@ func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
 	calls, err := c.callChanges(ctx)
 	p.Traffic = calls
 	p.Drains = c.drains()
-	p.Notes = slices.Concat(c.closureNotes(), c.notes(), c.accessNotes())
+	p.Notes = slices.Concat(c.closureNotes(), c.scopeNotes(), c.notes(), c.accessNotes())
 	p.ClusterGroups = append(p.ClusterGroups, c.groups.UsedIn(effectTexts(p))...)
 	return err
 }

@@ -115,6 +115,9 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 		for found, clusters := range closureLosses(d.Old, d.New, unit) {
 			l.record(found, []intent.Path{unit}, []intent.Path{unit}, keep(slices.Clone(clusters)))
 		}
+		for found, clusters := range scopeLosses(d.Old, d.New, unit, l.canSee) {
+			l.record(found, []intent.Path{unit}, []intent.Path{unit}, keep(slices.Clone(clusters)))
+		}
 		for found, clusters := range originationLosses(d.Old, d.New, unit) {
 			l.record(found, []intent.Path{unit}, []intent.Path{unit}, keep(clusters))
 		}

@@ -108,7 +108,7 @@ func (t *trace) depart(s *traffic.Builder) (d departure) {
 			host = r.OwnHost
 			d.routes = traffic.DirectRoutes(t.cluster, v1.TLSIstioMutual)
 		}
-		if group := hidingGroup(s, record, t.app.namespace, s.State.Namespace(service.Path), r.OwnHost); group != "" && !isAmbient {
+		if group := s.HidingGroup(record, t.app.namespace, service); group != "" && !isAmbient {
 			host = r.OwnHost
 			d.routes = traffic.DirectRoutes(t.cluster, v1.TLSDisable)
 			d.hiddenBy = group
@@ -186,27 +186,6 @@ func (t *trace) departFromGateway(r *plan.CallerRoutes, isLocal bool) departure 
 	return d
 }
 
-// hidingGroup returns the group whose Sidecar hides host, in hostNamespace, from the proxies in namespace. It
-// returns "" if the host is visible.
-func hidingGroup(s *traffic.Builder, cluster *intent.Object, namespace, hostNamespace, host string) intent.Path {
-	group := topology.SidecarScopeGroup(s.State, namespace, cluster.Path)
-	if group == nil {
-		return ""
-	}
-	planned := s.GroupPlan(group, cluster).Group
-	if planned == nil || planned.SidecarScope == nil {
-		return ""
-	}
-
-	for _, entry := range planned.SidecarScope.Hosts {
-		in, name, _ := strings.Cut(entry, "/")
-		coversNamespace := in == "*" || in == hostNamespace || (in == "." && namespace == hostNamespace)
-		if coversNamespace && applied.MatchesHost(host, name) {
-			return ""
-		}
-	}
-	return group.Path
-}
 
 // explainNoRoute returns the final hop of a call that has no route on the client's cluster.
 func (t *trace) explainNoRoute(c *traffic.ServiceCalls, r *plan.CallerRoutes, isClient bool, plane v1.DataPlane) response.Hop {
