@@ -54,6 +54,9 @@ func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
 	p.Traffic = calls
 	p.Drains = c.drains()
 	p.Notes = slices.Concat(c.closureNotes(), c.scopeNotes(), c.notes(), c.accessNotes())
+	if len(p.Traffic)+len(p.Notes) == 0 && err == nil {
+		p.Notes = c.policyNotes()
+	}
 	p.ClusterGroups = append(p.ClusterGroups, c.groups.UsedIn(effectTexts(p))...)
 	return err
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/diff"
-	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/admission"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/internal/applied"
@@ -220,7 +219,7 @@ func (trial revocationTrial) fail(c commit, message string) {
 // findGain describes a call to any pod of the servers' cluster that its objects admit in next and refuse in old, or returns "".
 func (trial revocationTrial) findGain(old, next *state.State) string {
 	cluster := old.Get(intent.ClusterPath("edge", "dc"))
-	before, after := deliveredPolicies(trial.cache.Build(old, cluster.Path)), deliveredPolicies(trial.cache.Build(next, cluster.Path))
+	before, after := traffictest.DeliveredPolicies(trial.cache.Build(old, cluster.Path)), traffictest.DeliveredPolicies(trial.cache.Build(next, cluster.Path))
 	seen := sets.New[string]()
 	for _, o := range slices.Concat(before, after) {
 		pods := &target{namespace: o.Namespace, labels: labelsOf(o)}
@@ -233,17 +232,6 @@ func (trial revocationTrial) findGain(old, next *state.State) string {
 		}
 	}
 	return ""
-}
-
-// deliveredPolicies returns the policies of a snapshot that decide about a call with a valid token.
-func deliveredPolicies(s *snapshot.Snapshot) (policies []admit.Object) {
-	for o := range s.Objects() {
-		if slices.Contains(protectionTypes, o.Type.ID) && o.Type.ID != resource.RequestAuthentication {
-			config := &resource.Config{Type: o.Type, Namespace: o.Namespace, Name: o.Name, Annotations: o.Annotations, Spec: traffictest.Must(o.Spec())}
-			policies = append(policies, admit.Object{Config: config})
-		}
-	}
-	return policies
 }
 
 func policiesOfPods(policies []admit.Object, pods *target) []admit.Object {
@@ -265,7 +253,7 @@ func TestGuardReadsDeliveredPolicies(t *testing.T) {
 		for _, pods := range d.targets(d.diff.Units()) {
 			own := d.protectionOf(c.after, pods, pods.clusters[0])
 			own.policies = append(own.policies, applied.ClosingPolicies(c.after, pods.namespace, own.record)...)
-			delivered := policiesOfPods(deliveredPolicies(trial.cache.Build(c.after, pods.clusters[0])), pods)
+			delivered := policiesOfPods(traffictest.DeliveredPolicies(trial.cache.Build(c.after, pods.clusters[0])), pods)
 			if own.mayGain(own.policies, delivered) || own.mayGain(delivered, own.policies) {
 				trial.fail(c, fmt.Sprint("the policies differ for ", pods.labels))
 			}
