@@ -45,7 +45,7 @@ func (e *Evaluation) Evaluate(policies []Object) response.Access {
 func (e *Evaluation) matches(o Object) (out []response.Permission) {
 	policy := o.Spec.(*security.AuthorizationPolicy)
 	for _, rule := range policy.GetRules() {
-		if !e.IsHTTP && policy.GetAction() == security.AuthorizationPolicy_ALLOW && needsHTTP(rule) {
+		if !e.IsHTTP && policy.GetAction() == security.AuthorizationPolicy_ALLOW && NeedsHTTP(rule) {
 			continue // Istio drops the whole rule
 		}
 		for _, p := range e.rule(o, rule) {

@@ -75,7 +75,7 @@ var (
 func policyTerms(o Object, given term, cluster *v1.ClusterSpec) (terms []term) {
 	policy := o.Spec.(*security.AuthorizationPolicy)
 	for _, rule := range policy.GetRules() {
-		isForHTTP := needsHTTP(rule)
+		isForHTTP := NeedsHTTP(rule)
 		for _, t := range ruleTerms(rule, o.Namespace, cluster.TrustDomain) {
 			t = t.with(given...)
 			if !isForHTTP {

@@ -48,8 +48,8 @@ func operationPermission(o *security.Operation) (requests response.Permission) {
 	return requests
 }
 
-// needsHTTP reports whether rule uses any HTTP-only field.
-func needsHTTP(rule *security.Rule) bool {
+// NeedsHTTP reports whether rule uses any HTTP-only field.
+func NeedsHTTP(rule *security.Rule) bool {
 	return slices.ContainsFunc(rule.GetFrom(), func(from *security.Rule_From) bool {
 		return len(from.GetSource().GetRequestPrincipals())+len(from.GetSource().GetNotRequestPrincipals()) > 0
 	}) || slices.ContainsFunc(rule.GetTo(), func(to *security.Rule_To) bool {
@@ -77,7 +77,7 @@ func InspectsRequests(c *resource.Config, port int) bool {
 		return isMatch
 	}
 	for _, rule := range c.Spec.(*security.AuthorizationPolicy).GetRules() {
-		if _, to, _ := partsOf(rule); needsHTTP(rule) && slices.ContainsFunc(to, coversPort) {
+		if _, to, _ := partsOf(rule); NeedsHTTP(rule) && slices.ContainsFunc(to, coversPort) {
 			return true
 		}
 	}

@@ -112,7 +112,8 @@ func (c *comparison) drains() (out []response.Drain) {
 			continue
 		}
 
-		var servers, drained []string
+		var servers, drained, drainedHTTP []string
+		hasTCPPort := slices.ContainsFunc(service.ServiceSpec().AllPorts(), func(p v1.ServicePort) bool { return !p.Protocol.IsHTTP() })
 		classes := c.fleet.DivisionOf(service)
 		for _, cluster := range classes.Among(topology.ServerClusters(s.State, service)) {
 			record := old.Get(cluster)
@@ -125,8 +126,12 @@ func (c *comparison) drains() (out []response.Drain) {
 				continue
 			}
 			servers = append(servers, cluster.ClusterName())
-			if c.hasOtherListener(s.PodsOf(service, cluster)) {
+			switch pods := s.PodsOf(service, cluster); {
+			case !c.hasOtherListener(pods):
+			case !hasTCPPort || !slices.Equal(listenerConfig(before, pods, appliesToTCP), listenerConfig(after, pods, appliesToTCP)):
 				drained = append(drained, cluster.ClusterName())
+			case service.ServiceSpec().IsHTTP():
+				drainedHTTP = append(drainedHTTP, cluster.ClusterName())
 			}
 		}
 
@@ -139,6 +144,7 @@ func (c *comparison) drains() (out []response.Drain) {
 			}
 		}
 		add(drained, response.DrainByPolicies, "open connections to %s on %s will be closed within %s, because the pods' policies change")
+		add(drainedHTTP, response.DrainByPolicies, "open HTTP connections to %s on %s will be closed within %s, because the pods' policies change")
 		if previous == nil || current == nil {
 			continue
 		}
@@ -235,15 +241,19 @@ func (c *comparison) hasOtherListener(p applied.Pods) bool {
 	key := p.Key()
 	isOther, isKnown := c.otherListeners[key]
 	if !isKnown {
-		isOther = !slices.Equal(listenerConfig(c.before, p), listenerConfig(c.after, p))
+		all := func(*security.Rule) bool { return true }
+		isOther = !slices.Equal(listenerConfig(c.before, p, all), listenerConfig(c.after, p, all))
 		c.otherListeners[key] = isOther
 	}
 	return isOther
 }
 
+// appliesToTCP reports whether istiod keeps an ALLOW rule in the filter chains of TCP ports.
+func appliesToTCP(rule *security.Rule) bool { return !admit.NeedsHTTP(rule) }
+
 // listenerConfig returns a fingerprint of the objects that make up p's inbound listener. It changes whenever
-// the listener does.
-func listenerConfig(s *traffic.Builder, p applied.Pods) (out []string) {
+// the listener does, except that it ignores the content of the generated ALLOW rules for which applies returns false.
+func listenerConfig(s *traffic.Builder, p applied.Pods, applies func(*security.Rule) bool) (out []string) {
 	policies := s.PoliciesOf(p)
 	allowed := map[string][]byte{} // the rules of each service's merged ALLOW policy
 	for _, o := range slices.Concat(policies, s.RawObjectsOf(p, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension)) {
@@ -252,7 +262,12 @@ func listenerConfig(s *traffic.Builder, p applied.Pods) (out []string) {
 		case admit.HasTargets(o), o.Type.ID == resource.PeerAuthentication, o.Type.ID == resource.NetworkPolicy:
 		case isAuthorization && !o.IsRaw() && admit.ActionOf(o) == security.AuthorizationPolicy_ALLOW:
 			service := o.Annotations[resource.IntentsAnnotation]
-			rules := &security.AuthorizationPolicy{Rules: o.Spec.(*security.AuthorizationPolicy).Rules}
+			rules := &security.AuthorizationPolicy{Rules: slices.Clone(o.Spec.(*security.AuthorizationPolicy).Rules)}
+			for i, rule := range rules.Rules {
+				if !applies(rule) {
+					rules.Rules[i] = resource.RuleForNobody() // Envoy's configuration has the positions of the other rules
+				}
+			}
 			allowed[service] = append(allowed[service], resource.MustMarshal(rules)...)
 		case isAuthorization: // the policy's name is part of Envoy's configuration
 			out = append(out, fmt.Sprint(o.Namespace, "/", o.Name, admit.IsDryRun(o), resource.MustMarshal(o.Spec)))

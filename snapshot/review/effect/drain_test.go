@@ -27,6 +27,11 @@ func TestDrains(t *testing.T) {
 	spread := fleettest.GroupSpec("shop", 0, 1)
 	spread.Placements[1].Clusters = fleettest.ClusterRefs(1, 2)
 	split := &v1.RouteSpec{Split: []v1.Split{{Weight: 100, Cluster: "edge/c0"}}}
+	mixed := fleettest.CopySpec(db, tcp)
+	mixed.Ports = append(mixed.Ports, v1.ServicePort{Port: 9090, TargetPort: 9090, Protocol: "HTTP"})
+	onlyGET := func(path string) *v1.ClientRuleSpec {
+		return &v1.ClientRuleSpec{Action: v1.Allow, Methods: []string{"GET"}, Paths: []string{path}}
+	}
 	const byPolicy = ".shop.mesh.internal on c0 will be closed within 45 s, because the pods' policies change"
 	for _, step := range []struct {
 		name string
@@ -41,6 +46,9 @@ func TestDrains(t *testing.T) {
 		{"a split of connections", fleettest.PutOp(t, db+"/routes/r", split), []string{
 			"open TCP connections to svc1.shop.mesh.internal on c0 will be closed within 45 s, because their routes change",
 		}},
+		{"an HTTP port beside the TCP port", fleettest.PutOp(t, db, mixed), nil},
+		{"a rule for requests", fleettest.PutOp(t, db+"/clients/c/rules/r", onlyGET("/a")), []string{"open connections to svc1" + byPolicy}},
+		{"another path", fleettest.PutOp(t, db+"/clients/c/rules/r", onlyGET("/b")), []string{"open HTTP connections to svc1" + byPolicy}},
 		{"a mode that no pod inherits", traffictest.PutRaw(t, resource.PeerAuthentication, "shop/mode", "spec: {mtls: {mode: PERMISSIVE}}"), nil},
 		{"a policy of the mesh", traffictest.PutRaw(t, resource.AuthorizationPolicy, "istio-system/all", "spec: {}"), []string{
 			"open connections to svc0" + byPolicy, "open connections to svc1" + byPolicy,
