@@ -26,10 +26,15 @@ func (r *request) pastNotes() []string {
 			r.State.Revision(), written),
 		offlineNote,
 	}
-	if _, err := time.Parse(time.DateOnly, r.Gin.Query("at")); err == nil {
-		notes = append(notes, "A date means the start of that day in UTC. Run `meshwright history` to see the changes during the day.")
+	return append(notes, dateNotes(r.Gin.Query("at"))...)
+}
+
+// dateNotes explains a moment at which an answer ends, if it is a date without a time.
+func dateNotes(moment string) []string {
+	if _, err := time.Parse(time.DateOnly, moment); err != nil {
+		return nil
 	}
-	return notes
+	return []string{"A date means the start of that day in UTC. Run `meshwright history` to see the changes during the day."}
 }
 
 // pastQueryContext returns the sources for explaining the calls in st, which is from the history.

@@ -65,5 +65,6 @@ func getCallerPeriods(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	periods.Notes = append(periods.Notes, "This answer describes what was declared, and when each cluster was assigned it.", offlineNote)
+	periods.Notes = append(periods.Notes, dateNotes(to)...)
 	return &rest.Response{Status: http.StatusOK, Body: periods}, nil
 }

@@ -71,7 +71,7 @@ func ListPeriods(ctx context.Context, q Query) (*response.CallerPeriods, error) 
 			continue
 		}
 		if out.IsTruncated = q.IsExhausted(evaluated); out.IsTruncated {
-			out.Notes = append(out.Notes, fmt.Sprintf("The period has too many changes, so the answer starts at revision %s: ask again with --to %[1]s.",
+			out.Notes = append(out.Notes, fmt.Sprintf("The period is too large to evaluate at once, so the answer starts at revision %s: ask again with --to %[1]s.",
 				last.Revision))
 			break
 		}
@@ -79,6 +79,9 @@ func ListPeriods(ctx context.Context, q Query) (*response.CallerPeriods, error) 
 		before, err := q.accessIn(ctx, earlier)
 		if err != nil {
 			return nil, err
+		}
+		if len(earlier.ActiveRollouts()) > 0 {
+			completeGrants(before, current)
 		}
 		for a := range current {
 			if _, existed := before[a]; !existed {
@@ -105,6 +108,27 @@ func ListPeriods(ctx context.Context, q Query) (*response.CallerPeriods, error) 
 	out.From = momentOf(st)
 	addPeriods(out, q.To, clusters)
 	return out, ctx.Err()
+}
+
+// completeGrants replaces each access in before that only some serving clusters had received by the access that it became in after.
+// Otherwise the next wave of a grant would look like a loss.
+func completeGrants(before, after map[access]response.Moment) {
+	caller := func(a access) access {
+		a.Outcome = response.Outcome{}
+		return a
+	}
+	became := map[access]access{}
+	for a := range after {
+		became[caller(a)] = a
+	}
+
+	partialCauses := []response.Cause{response.CauseNotAClient, response.CauseNoGatewayRoute, response.CauseEnded}
+	for _, a := range slices.Collect(maps.Keys(before)) {
+		if whole, remains := became[caller(a)]; remains && slices.Contains(partialCauses, a.Cause) {
+			delete(before, a)
+			before[whole] = response.Moment{}
+		}
+	}
 }
 
 // accessIn returns each access that may exist in st, with a zero moment.

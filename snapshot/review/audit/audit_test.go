@@ -35,7 +35,7 @@ func TestOnlyRelevantRevisions(t *testing.T) {
 
 	for limit, want := range map[int]string{
 		10: "4 evaluations from 0, truncated false: a [1, 3) b [3, 5) []",
-		2:  fmt.Sprintf("2 evaluations from 3, truncated true: b [0, 5) [The period has too many changes, so the answer starts at revision %d: ask again with --to %[1]d.]", start+3),
+		2:  fmt.Sprintf("2 evaluations from 3, truncated true: b [0, 5) [The period is too large to evaluate at once, so the answer starts at revision %d: ask again with --to %[1]d.]", start+3),
 	} {
 		evaluations := 0
 		periods, err := ListPeriods(t.Context(), Query{
