@@ -181,6 +181,8 @@ type Route struct {
 	When     []string `json:"when,omitempty"`
 	Redirect bool     `json:"redirect,omitempty"`
 	ByName   bool     `json:"byName,omitempty"` // whether the caller selects one of the clusters by using a per-cluster name
+	// Whether the route rewrites the path. The service's rules then see the new path.
+	RewritesPath bool `json:"rewritesPath,omitempty"`
 	// Whether the route has no split of its own, and inherits a split by cluster from the route without a match.
 	InheritsClusterSplit bool    `json:"inheritsClusterSplit,omitempty"`
 	Shares               []Share `json:"shares,omitempty"`

@@ -243,6 +243,9 @@ type Rewrite struct {
 	Authority string `json:"authority,omitempty"`
 }
 
+// RewritesPath reports whether the route changes the path that the service sees. r may be nil.
+func (r *RouteSpec) RewritesPath() bool { return r != nil && r.Rewrite != nil && r.Rewrite.Path != "" }
+
 // Redirect answers a call with a redirect.
 type Redirect struct {
 	// The path to redirect to. Defaults to the request's path.

@@ -25,7 +25,7 @@ func AlwaysAborts(route *plan.CallRoute) bool {
 func findAbortingRoute(routes []plan.CallRoute, access []response.Access, prefix string) (rule intent.Path) {
 	// Permissions apply to the rewritten path, so they don't say which requests the caller sends.
 	rewrites := func(r plan.CallRoute) bool {
-		return r.Spec != nil && r.Spec.Rewrite != nil && r.Spec.Rewrite.Path != "" && !AlwaysAborts(&r)
+		return r.Spec.RewritesPath() && !AlwaysAborts(&r)
 	}
 	if !slices.ContainsFunc(routes, func(r plan.CallRoute) bool { return AlwaysAborts(&r) }) || slices.ContainsFunc(routes, rewrites) {
 		return ""

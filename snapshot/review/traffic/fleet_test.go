@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/review/internal/clusterclass"
 	"github.com/meshwright/meshwright/snapshot/review/internal/traffictest"
 )
@@ -53,7 +54,13 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 	clusters := slices.Collect(st.List(intent.KindCluster, ""))
 	one := clusters[roll("cluster", len(clusters))].Path
 	for call, way := range calls {
-		if call.Cluster != one.ClusterName() && !slices.Contains(FirstChoice(&way), one.ClusterName()) {
+		isServed := slices.Contains(allChoices(&way), one.ClusterName())
+		if service := st.Get(call.Intent); service.Kind() == intent.KindService && call.Cluster == "" {
+			isServed = slices.Contains(topology.ServerClusters(st, service), one)
+		} else if service.Kind() == intent.KindService && len(way.Routes) == 0 {
+			isServed = topology.VisibilityOf(st, service).CanReach(intent.ParseClusterName(call.Cluster), one)
+		}
+		if call.Cluster != one.ClusterName() && !isServed {
 			delete(calls, call)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/internal/clusterclass"
 	"github.com/meshwright/meshwright/snapshot/review/wording"
@@ -72,7 +73,7 @@ func (s *Builder) selectCallers(q *Query, key CallKey) []string {
 	return slices.DeleteFunc(sorted.Keys(call.Ways), func(cluster string) bool {
 		way := call.Ways[cluster]
 		isRefusedAsExpected := IsUndeclared(&from) && !MayBePossible(&way)
-		return isRefusedAsExpected || !q.matchesCluster(cluster, &way)
+		return isRefusedAsExpected || !s.involves(q.Cluster, call, cluster)
 	})
 }
 
@@ -135,8 +136,8 @@ type Query struct {
 	// Path limits the graph to calls from and to the apps under a path: a group, or any ancestor or descendant
 	// of a group. "" means all calls.
 	Path intent.Path
-	// Cluster limits the graph to the calls that a cluster makes, and the calls that it serves when no instance
-	// has failed.
+	// Cluster limits the graph to the calls that a cluster makes, and the calls that it serves or should serve, even if
+	// only on failover.
 	Cluster intent.Path
 	// Alternatives are other States that some clusters use. The graph also contains the calls that only these allow.
 	Alternatives []*state.State
@@ -145,21 +146,40 @@ type Query struct {
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
 }
 
-// matchesCluster reports whether q.Cluster selects the way of the calls from the cluster caller.
-func (q *Query) matchesCluster(caller string, way *response.Way) bool {
-	if q.Cluster == "" {
+// involves reports whether cluster makes or serves the calls from the cluster caller. The cluster "" stands for any.
+func (s *Builder) involves(cluster intent.Path, call *CallWays, caller string) bool {
+	way := call.Ways[caller]
+	switch {
+	case cluster == "" || caller == cluster.ClusterName():
 		return true
+	case call.Unit.Kind() != intent.KindService:
+		return false
+	case caller != "" && len(way.Routes) > 0:
+		return slices.Contains(allChoices(&way), cluster.ClusterName())
 	}
-	name := q.Cluster.ClusterName()
-	return caller == name || slices.Contains(FirstChoice(way), name)
+
+	for _, st := range s.States { // no route names the servers
+		service := st.Get(call.Intent)
+		switch {
+		case service == nil:
+		case caller == "" && sorted.Contains(topology.ServerClusters(st, service), cluster):
+			return true
+		case caller != "" && topology.VisibilityOf(st, service).CanReach(intent.ParseClusterName(caller), cluster):
+			return true
+		}
+	}
+	return false
 }
 
-// serversOf returns the clusters that the graph shows for the called app. The graph of one cluster omits failover.
+// serversOf returns the clusters that the graph shows for the called app. The graph of one cluster omits failover to the others.
 func (q *Query) serversOf(way *response.Way) []string {
-	if q.Cluster != "" {
-		return FirstChoice(way)
+	if q.Cluster == "" {
+		return allChoices(way)
 	}
-	return allChoices(way)
+	if name := q.Cluster.ClusterName(); slices.Contains(allChoices(way), name) {
+		return append(FirstChoice(way), name)
+	}
+	return FirstChoice(way)
 }
 
 // NewGraph returns who may call whom.

@@ -3,6 +3,7 @@ package why
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -14,11 +15,10 @@ import (
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
-// ListCallers reports who may call the service in q, from q.Cluster or, if that is empty, from any cluster. It
+// ListCallers reports who may call the service in q. If q.Cluster is set, it lists the calls that the cluster makes or serves. It
 // explains the calls of every declared client, and the calls of other apps unless the intents refuse them. Its
 // notes describe the callers that are not apps in the mesh. It returns the same errors as [Explain], and [traffic.ErrTooLarge].
 func ListCallers(ctx context.Context, sources QueryContext, q Question) (*response.Callers, error) {
@@ -44,8 +44,9 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 	states := in.acknowledgedStates(servers)
 	out := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}
 	if !service.isExternal() {
-		out.Notes = in.describeOutsiders(service, states)
+		out.Notes = in.describeOutsiders(service, states, q.Cluster)
 	}
+	absence := in.describeAbsence(servers, q.Cluster)
 	traces := 0
 	candidates := in.findCandidates(service, states, servers)
 	for _, c := range candidates {
@@ -53,7 +54,7 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 			return nil, err
 		}
 		if q.Cluster != "" {
-			c.clusters = state.CommonClusters(c.clusters, []intent.Path{q.Cluster})
+			c.clusters = service.callersOn(q.Cluster, &c, states)
 		}
 		classes, rest := in.divideCallers(service.servicePath(), c.clusters, states)
 		traces += len(classes) * len(ports)
@@ -68,7 +69,8 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 			if err != nil {
 				return nil, err
 			}
-			in.addCallerRows(out, s, &c, classes, rest)
+			s.server = q.Cluster
+			in.addCallerRows(out, s, &c, classes, rest, absence)
 		}
 	}
 	return out, nil
@@ -101,9 +103,14 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 			add(st, workload{group: s.service.Path.Group(), name: spec.App}, true)
 		} else if service := s.serviceIn(st); service != nil {
 			for _, client := range traffic.ClientsOfService(st, service) {
-				declaredApps.Insert(workloadOf(client))
-				for _, w := range identitiesOf(st, client) {
-					add(st, w, true)
+				app := workloadOf(client)
+				declaredApps.Insert(app)
+				callers := in.callsOf(in.graphBuilderOf(st), st.Get(client.Path.Service())).CallersOf(client)
+				for _, from := range callers {
+					add(st, app.withIdentity(from.Namespace, from.Account), true)
+				}
+				if len(callers) == 0 { // an ingress gateway has the identity that each cluster's record states
+					add(st, app, true)
 				}
 				namespaces = append(namespaces, st.ClientNamespaces(client)...)
 			}
@@ -130,22 +137,35 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 	return append(out, candidate{clusters: servers})
 }
 
-// identitiesOf returns the client's app once for each namespace and service account that the client stands for. An app can have
-// several clients of one service, and a client several namespaces.
-func identitiesOf(st *state.State, client *intent.Object) (out []workload) {
-	app := workloadOf(client)
-	for _, namespace := range st.ClientNamespaces(client) {
-		out = append(out, workload{group: app.group, name: app.name, namespace: namespace, account: plan.ClientAccount(st, client)})
+// callersOn returns the clusters of c from which cluster makes or serves a call to the subject's service, in any of states.
+func (s *subject) callersOn(cluster intent.Path, c *candidate, states []*state.State) []intent.Path {
+	var scopes []topology.Visibility
+	for _, st := range states {
+		if !s.isExternal() && !c.app.isGateway && s.serviceIn(st) != nil {
+			scopes = append(scopes, topology.VisibilityOf(st, s.serviceIn(st)))
+		}
 	}
-	if len(out) == 0 {
-		return []workload{app}
+
+	var callers []intent.Path
+	for _, caller := range c.clusters {
+		reaches := func(scope topology.Visibility) bool { return scope.CanReach(caller, cluster) }
+		if caller == cluster || slices.ContainsFunc(scopes, reaches) {
+			callers = append(callers, caller)
+		}
 	}
-	return out
+	return callers
 }
 
 // addCallerRows adds a row for each distinct outcome of c's calls. rest lists the clusters that are not
-// evaluated.
-func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *candidate, classes [][]intent.Path, rest []intent.Path) {
+// evaluated. absence is the result of [callQuery.describeAbsence].
+func (in *callQuery) addCallerRows(
+	out *response.Callers,
+	service *subject,
+	c *candidate,
+	classes [][]intent.Path,
+	rest []intent.Path,
+	absence string,
+) {
 	var rows callerRows
 	for _, class := range classes {
 		s := *service
@@ -157,6 +177,13 @@ func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *c
 		isRefused := intended.result.Verdict == response.VerdictRefused && isRefusedOrPending(e)
 		if isRefused && !c.isDeclared { // an app that is refused only because of a fault may call again soon
 			isRefused = intended.withoutFacts().result.Verdict == response.VerdictRefused
+		}
+		if absence != "" && in.isUnknownByAbsentServer(&s, e) {
+			// A refusal is not certain, because an absent server may lack the change that causes it.
+			if declared := in.try(&s, in.latest).result.Outcome; declared.Verdict != response.VerdictRefused {
+				declared.Message += "; " + absence
+				e.Outcome, e.Pending = declared, nil
+			}
 		}
 		if c.isDeclared || !isRefused {
 			rows.add(keyOfRow(e), class)
@@ -176,4 +203,31 @@ func isRefusedOrPending(e *response.Explanation) bool {
 	}
 	hasAllDestinations := len(e.Destinations) > 0 && e.Omitted == 0
 	return stops(e.Outcome) || (hasAllDestinations && !slices.ContainsFunc(e.Destinations, mayPass))
+}
+
+// describeAbsence counts the servers that are offline or lack the latest change, or returns "" if there is none. If only is set,
+// it ignores the other servers.
+func (in *callQuery) describeAbsence(servers []intent.Path, only intent.Path) string {
+	if only != "" {
+		servers = state.CommonClusters(servers, []intent.Path{only})
+	}
+	in.loadRevisions(servers...)
+	count := 0
+	for _, server := range servers {
+		if c := in.confirmations[server]; c.IsAbsent || c.Revision < in.State.Revision() {
+			count++
+		}
+	}
+	if count == 0 || in.IsPast {
+		return ""
+	}
+	return fmt.Sprintf("serving clusters that are offline or behind: %d of %d", count, len(servers))
+}
+
+// isUnknownByAbsentServer reports whether e is unknown only because a cluster that may serve the call is offline, or has an
+// unknown configuration. In a large fleet, one of them nearly always is.
+func (in *callQuery) isUnknownByAbsentServer(s *subject, e *response.Explanation) bool {
+	absences := []response.Cause{response.CauseDisconnected, response.CauseNotAcknowledged, response.CauseUnknownRevision}
+	isCallerPresent := in.evidenceOf(s.cluster).Message == "" && !in.confirmations[s.cluster].IsAbsent
+	return isCallerPresent && e.Verdict == response.VerdictUnknown && slices.Contains(absences, e.Cause)
 }

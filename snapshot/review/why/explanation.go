@@ -64,7 +64,9 @@ func (in *callQuery) explainOnCluster(ctx context.Context, q Question) (*respons
 func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *trace) {
 	actual := in.try(s, nil)
 	actual.doubtUnverified()
-	return in.explainTrace(actual)
+	e, intended = in.explainTrace(actual)
+	e.Outcome = actual.withUnconfirmedEnd(e.Outcome)
+	return e, intended
 }
 
 // outcomeOf returns only the outcome that [callQuery.explain] reports.
@@ -75,7 +77,7 @@ func (in *callQuery) outcomeOf(s *subject) response.Outcome {
 		return actual.result.Outcome
 	}
 	e, _ := in.explainTrace(actual)
-	return e.Outcome
+	return actual.withUnconfirmedEnd(e.Outcome)
 }
 
 // explainTrace is [callQuery.explain], given the trace through the acknowledged configurations.

@@ -190,17 +190,7 @@ func (x *graphExplainer) subjectOf(call *response.Call) *subject {
 
 	// An app has a call for each identity that its clients declare.
 	if namespace, account, hasIdentity := strings.Cut(call.Identity, "/"); hasIdentity {
-		app.namespace = namespace
-		for client := range s.known.List(intent.KindClient, s.service.Path) {
-			isInNamespace := slices.Contains(s.known.ClientNamespaces(client), namespace)
-			if !app.isAppOf(client) || !isInNamespace {
-				continue
-			}
-			if cmp.Or(plan.NewClient(s.known, client).ServiceAccount, plan.AnyAccount) == account {
-				app.client = client.Path
-				break // as in [workload.clientIn]
-			}
-		}
+		app = app.withIdentity(namespace, strings.TrimPrefix(account, plan.AnyAccount))
 	}
 	s.app = app
 	return s

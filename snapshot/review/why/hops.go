@@ -24,6 +24,9 @@ import (
 // followCall follows a call to a service of the mesh along each route that it may take.
 func (t *trace) followCall(s *traffic.Builder) response.Hop {
 	d := t.depart(s)
+	if t.server != "" && t.server != t.cluster && len(d.routes) > 0 {
+		d.routes = routesTo(t.server, d.routes)
+	}
 	if len(d.routes) == 0 {
 		d.name.Outcome = unlessUnevaluated(d.name.Outcome, d.unevaluated)
 		return t.conclude(d.name)
@@ -39,7 +42,33 @@ func (t *trace) followCall(s *traffic.Builder) response.Hop {
 			break
 		}
 	}
-	return combine(results)
+	result := combine(results)
+	rewritesPath := slices.ContainsFunc(d.routes, func(r plan.CallRoute) bool { return r.Spec.RewritesPath() })
+	if result.Cause == response.CauseDependsOnRequest && rewritesPath {
+		result.Message += "; " + wording.SeesRewrittenPath
+	}
+	return result
+}
+
+// routesTo reduces routes to the calls that reach server. If none does, a caller may still reach it, for example by its per-cluster
+// name, so the result leads straight there.
+func routesTo(server intent.Path, routes []plan.CallRoute) (out []plan.CallRoute) {
+	for _, route := range routes {
+		var shares []plan.CallShare
+		for _, share := range route.Shares {
+			if share.Weight > 0 && slices.Contains(slices.Concat(share.Clusters...), server) {
+				share.Clusters = [][]intent.Path{{server}}
+				shares = append(shares, share)
+			}
+		}
+		if route.Shares = shares; len(shares) > 0 {
+			out = append(out, route)
+		}
+	}
+	if len(out) == 0 {
+		return traffic.DirectRoutes(server, v1.TLSIstioMutual)
+	}
+	return out
 }
 
 // depart finds the name and the routes that the client uses for the service. If there are no routes, the first
@@ -185,7 +214,6 @@ func (t *trace) departFromGateway(r *plan.CallerRoutes, isLocal bool) departure 
 	d.name = t.newHop(response.HopName, t.cluster, o)
 	return d
 }
-
 
 // explainNoRoute returns the final hop of a call that has no route on the client's cluster.
 func (t *trace) explainNoRoute(c *traffic.ServiceCalls, r *plan.CallerRoutes, isClient bool, plane v1.DataPlane) response.Hop {

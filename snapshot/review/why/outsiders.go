@@ -6,8 +6,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
@@ -21,7 +23,8 @@ import (
 
 // describeOutsiders returns a sentence for each way in which callers that are not apps in the mesh may reach the subject's
 // service. [Explain] can't follow their calls. states starts with the latest State, see [callQuery.acknowledgedStates].
-func (in *callQuery) describeOutsiders(s *subject, states []*state.State) (notes []string) {
+// If only is set, the other serving clusters are ignored.
+func (in *callQuery) describeOutsiders(s *subject, states []*state.State, only intent.Path) (notes []string) {
 	described := map[outsideAccess][]intent.Path{}
 	for i, st := range states {
 		service := s.serviceIn(st)
@@ -35,8 +38,10 @@ func (in *callQuery) describeOutsiders(s *subject, states []*state.State) (notes
 
 		found := newOutsiders(traffic.NewBuilder(st, clusterclass.NewFleet(in.CanSee, st)), service)
 		for _, access := range found.order {
-			isDescribed := func(cluster intent.Path) bool { return sorted.Contains(described[access], cluster) }
-			clusters := slices.DeleteFunc(sorted.Unique(found.clusters[access]), isDescribed)
+			clusters := sorted.Without(sorted.Unique(found.clusters[access]), described[access])
+			if only != "" {
+				clusters = state.CommonClusters(clusters, []intent.Path{only})
+			}
 			if len(clusters) > 0 {
 				described[access] = state.UniteClusters(described[access], clusters)
 				where := topology.DescribeClusters(st, clusters)
@@ -81,7 +86,9 @@ func newOutsiders(builder *traffic.Builder, service *intent.Object) *outsiders {
 	if slices.ContainsFunc(onSamePods, intent.KeepsAllowPolicy) {
 		found.addKeptAllow(onSamePorts)
 	}
+	found.addMeshRanges(service)
 	found.addNetworkClients(onSamePorts)
+	found.addOtherClients(service, onSamePorts)
 	found.addOpenPorts(onSamePods)
 	return found
 }
@@ -128,7 +135,10 @@ func (o *outsiders) addCalls(services []*intent.Object) {
 		for _, cluster := range sorted.Keys(call.Ways) {
 			if way := call.Ways[cluster]; traffic.MayBePossible(&way) {
 				words := wording.AccessWords(&way, wording.ViewpointOf(groups, call.Division, cluster))
-				words = append(words, wording.UnevaluatedWords(way.NotEvaluated)...)
+				words = slices.Concat(words, wording.RewriteWords(&way), wording.UnevaluatedWords(way.NotEvaluated))
+				if expose := call.Unit.ServiceSpec().Expose; from.Kind == response.NodeOutside && expose.TLS != nil && expose.TLS.CACertificate != "" {
+					words = append(words, "HTTPS requires a client certificate")
+				}
 				if keepsAllowPolicy && from.Kind == response.NodeOutside {
 					words = append(words, "apart from what is denied, "+wording.KeptAllowCaveat)
 				}
@@ -159,6 +169,32 @@ func (o *outsiders) addKeptAllow(services []*intent.Object) {
 	}
 }
 
+// addMeshRanges adds the addresses from which the policies of a service's pods admit any identity.
+func (o *outsiders) addMeshRanges(service *intent.Object) {
+	if !service.ServiceSpec().HasSidecar() {
+		return
+	}
+	isForAnyAddress := func(p response.Permission) bool {
+		return !slices.ContainsFunc(p.When, func(c v1.Condition) bool { return c.Key == "source.ip" && len(c.Values) > 0 })
+	}
+
+	b := o.builder
+	c := b.NewServiceCalls(service)
+	for _, cluster := range c.Among(c.Servers) {
+		if !c.MayAdmitOthers(cluster) || !b.CanSee(cluster, service.Path) {
+			continue
+		}
+		for _, port := range service.ServiceSpec().AllPorts() {
+			access := c.VerdictAt(c.From(cluster), cluster, port, traffic.Caller{}.IdentityOn(b.State, cluster), plan.Caller{}).Access
+			if access.Allow = slices.DeleteFunc(slices.Clone(access.Allow), isForAnyAddress); len(access.Allow) > 0 {
+				words := wording.AccessWords(&response.Way{Access: []response.Access{access}}, wording.Viewpoint{})
+				callers := fmt.Sprint("any workload in the mesh at port ", port.Port)
+				o.add(outsideAccess{callers, strings.Join(words, "; ")}, c.Division, cluster.ClusterName())
+			}
+		}
+	}
+}
+
 // addNetworkClients adds the addresses that the NetworkPolicies of pods without a proxy admit.
 func (o *outsiders) addNetworkClients(services []*intent.Object) {
 	for _, service := range services {
@@ -170,6 +206,27 @@ func (o *outsiders) addNetworkClients(services []*intent.Object) {
 				access := outsideAccess{"callers from " + wording.JoinOr(cidrs), "client " + client.Path.Name() + " lists these addresses"}
 				o.addOnServers(access, service)
 			}
+		}
+	}
+}
+
+// addOtherClients adds the callers of those services that lead to the same ports of service's pods under another name.
+func (o *outsiders) addOtherClients(service *intent.Object, services []*intent.Object) {
+	st := o.builder.State
+	for _, other := range services {
+		if slices.Contains(topology.IntentsOfService(st, service), other) {
+			continue
+		}
+		var identities []string
+		c := o.builder.NewServiceCalls(other)
+		for client := range st.List(intent.KindClient, other.Path) {
+			for _, from := range c.CallersOf(client) {
+				identities = append(identities, admit.Identity{Namespace: from.Namespace, Account: from.Account}.String())
+			}
+		}
+		if len(identities) > 0 {
+			callers := "the clients of " + document.Name(other.Path) + " (" + strings.Join(sorted.Unique(identities), ", ") + ")"
+			o.addOnServers(outsideAccess{callers, "that service leads to the same port of these pods"}, other)
 		}
 	}
 }

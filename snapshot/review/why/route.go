@@ -50,8 +50,7 @@ func parameterOf(q admit.Request, name string) (value string, isPresent bool) {
 // rewritten returns the requests that q can become after rule's rewrite. rule may be nil. The match block that
 // applies determines which part of the path is replaced.
 func rewritten(q admit.Request, rule *v1.RouteSpec) (out []admit.Request) {
-	rewritesPath := rule != nil && rule.Rewrite != nil && rule.Rewrite.Path != ""
-	if !rewritesPath || q.Path == "" {
+	if !rule.RewritesPath() || q.Path == "" {
 		return []admit.Request{q}
 	}
 

@@ -26,7 +26,7 @@ type Question struct {
 	Client       string      // an app or a client of the service, optionally prefixed with "group/"; or [response.AnyClient]
 	Service      intent.Path // a service or external service, which may have been deleted; "" if Host is set
 	Host         string      // a service's global name or Kubernetes name, or a host outside the mesh
-	Cluster      intent.Path // the client's cluster; "" for all of its clusters
+	Cluster      intent.Path // the client's cluster, or "" for all of its clusters; see also [ListCallers]
 	Port         int         // 0 for the service's main port
 	Method, Path string      // set both or neither
 }
@@ -40,6 +40,7 @@ type subject struct {
 	port    v1.ServicePort
 	app     workload
 	cluster intent.Path
+	server  intent.Path // if it is another cluster, only the calls that reach it are followed
 	request admit.Request
 
 	kubernetesName *kubernetesName // nil unless host is the service's Kubernetes name
@@ -65,6 +66,7 @@ type workload struct {
 	client             intent.Path // the client intent that the user named, or ""
 	namespace, account string      // the account is "" if no intent states it
 	appLabel           string      // see [intent.FormatLabels]; "" if no intent states the labels
+	hasIdentity        bool        // the workload stands for all pods with namespace and account, as a policy does
 	isGateway          bool        // the workload is an ingress gateway, and name is the name of its client
 }
 
@@ -74,6 +76,11 @@ func workloadOf(client *intent.Object) workload {
 		return workload{group: client.Path.Group(), name: client.Path.Name(), isGateway: true}
 	}
 	return workload{group: intent.ClientGroup(client), name: client.ClientSpec().App}
+}
+
+// withIdentity returns those pods of the app that have a namespace and a service account, which is "" for any.
+func (w *workload) withIdentity(namespace, account string) workload {
+	return workload{group: w.group, name: w.name, namespace: namespace, account: account, hasIdentity: true}
 }
 
 // clustersOf returns the clusters from which w calls the subject's service, according to st.
@@ -117,7 +124,8 @@ func (w *workload) clientIn(st *state.State, service *intent.Object) (found *int
 	}
 	for _, client := range clients {
 		isInNamespace := w.namespace == "" || w.isGateway || slices.Contains(st.ClientNamespaces(client), w.namespace)
-		isPreferred := found == nil || client.Path == w.client
+		hasAccount := func(o *intent.Object) bool { return w.hasIdentity && plan.ClientAccount(st, o) == w.account }
+		isPreferred := found == nil || client.Path == w.client || (hasAccount(client) && !hasAccount(found))
 		if w.isAppOf(client) && isInNamespace && isPreferred {
 			found = client
 		}
@@ -273,6 +281,12 @@ func (s *subject) placedClusters() ([]intent.Path, error) {
 	if len(clusters) == 0 {
 		clusters = shutOutClusters(s.known, topology.Placement(s.known, s.app.group, s.app.name))
 	}
+	if len(clusters) == 0 && !s.isExternal() {
+		if client := s.app.clientIn(s.known, s.service); client != nil && len(client.ClientSpec().CIDRs) > 0 {
+			return nil, intent.Errorf(intent.Malformed, "client %s calls from its cidrs, and not from a cluster: run `meshwright why --callers %s`",
+				client.Path.Name(), document.FullName(s.service.Path))
+		}
+	}
 	if len(clusters) == 0 {
 		return nil, intent.Errorf(intent.Malformed, "app %s is not placed on any cluster: check its name, or specify its cluster",
 			s.app.fullName())
@@ -320,6 +334,10 @@ func (in *callQuery) describeApp(s *subject) {
 		}
 		return
 	}
+	if account := w.account; w.hasIdentity {
+		defer func() { w.account = account }()
+	}
+
 	learn := func(st *state.State, client *intent.Object) {
 		c := plan.NewClient(st, client)
 		if w.namespace == "" && len(c.Namespaces) > 0 && !slices.Contains(c.Namespaces, st.Namespace(w.group)) {

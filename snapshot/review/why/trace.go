@@ -35,6 +35,8 @@ type trace struct {
 	factNotes    []string       // from [QueryContext.Examine]
 	unlisted     *admit.Request // the request that no client rule allows, as the service sees it
 
+	unconfirmedEnds []intent.Path // the servers whose agents are assumed to have ended the client's access
+
 	isChangedByFacts bool   // [QueryContext.Examine] has modified a hop
 	factless         *trace // the result of [trace.withoutFacts]
 }

@@ -10,6 +10,7 @@ func (a *arrival) explainEnd() response.Outcome {
 	until := a.client.ClientSpec().Until
 	if a.assumed == nil {
 		if c := a.evidenceOf(a.pods.Cluster); c.Message == "" && !a.stateAt(c.Revision).HasDeadline(until) {
+			a.unconfirmedEnds = append(a.unconfirmedEnds, a.pods.Cluster)
 			a.addNote("%s has not confirmed the end. Its agent ends the access by itself, provided that the agent and istiod are running.",
 				a.pods.Cluster.ShortClusterName())
 		}
@@ -23,6 +24,18 @@ func (a *arrival) withEnd(o response.Outcome) response.Outcome {
 	client := a.server.State.Get(clientAbove(o.DecidedBy))
 	if o.Verdict != response.VerdictRefused && wording.UntilOf(client) != "" && a.canRead(client.Path) {
 		o.Message += "; the client's access ends at " + string(wording.UntilOf(client))
+	}
+	return o
+}
+
+// withUnconfirmedEnd adds to the outcome of an ended access that a serving cluster has not confirmed the end. Lists show only outcomes.
+func (t *trace) withUnconfirmedEnd(o response.Outcome) response.Outcome {
+	switch {
+	case o.Cause != response.CauseEnded || len(t.unconfirmedEnds) == 0:
+	case t.isList && t.unconfirmedEnds[0] == t.cluster:
+		o.Message += "; the calling cluster has not confirmed the end"
+	default:
+		o.Message += "; " + t.unconfirmedEnds[0].ShortClusterName() + " has not confirmed the end"
 	}
 	return o
 }

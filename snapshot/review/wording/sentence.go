@@ -86,7 +86,7 @@ func MissingFacts(facts, others []routeFact, v Viewpoint) []string {
 
 // Summarize describes the calls from a cluster in a few phrases.
 func Summarize(w *response.Way, v Viewpoint) []string {
-	out := append(AccessWords(w, v), AbortWords(w)...)
+	out := slices.Concat(AccessWords(w, v), RewriteWords(w), AbortWords(w))
 	for _, r := range w.Routes {
 		out = append(out, routeWords(&r)...)
 		for _, s := range r.Shares {
@@ -104,6 +104,22 @@ func Summarize(w *response.Way, v Viewpoint) []string {
 		}
 	}
 	return slices.Concat(out, tlsWords(w), gatewayWords(w), DecisionWords(w))
+}
+
+// SeesRewrittenPath follows a summary of rules with paths, if a route rewrites the path before they apply.
+const SeesRewrittenPath = "the rules see the path after a route has rewritten it"
+
+// RewriteWords returns [SeesRewrittenPath] if it applies to w.
+func RewriteWords(w *response.Way) []string {
+	if !slices.ContainsFunc(w.Routes, func(r response.Route) bool { return r.RewritesPath }) {
+		return nil
+	}
+	for _, a := range w.Access {
+		if slices.ContainsFunc(slices.Concat(a.Allow, a.Deny), func(p response.Permission) bool { return len(p.Paths) > 0 }) {
+			return []string{SeesRewrittenPath}
+		}
+	}
+	return nil
 }
 
 // routeWords returns the facts about a route that its shares don't show.
