@@ -35,6 +35,7 @@ type failedCall struct {
 
 	isFromClient    bool        // an incoming call is from a declared client, whether or not its rules allow the call
 	isToInstance    bool        // an outgoing call uses a per-cluster name
+	virtualHost     string      // the host whose virtual address an outgoing call has dialed, if the caller may know it
 	externalService intent.Path // the intent that declares an outgoing call to a host outside the mesh; "" if none
 
 	// The calls that the record stands for, if a missing certificate or a wrong target port hides their service. Only alerts use
@@ -75,6 +76,7 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 		c.isRecent = c.IsPersistent || v.now.Sub(c.lastSeen) < intent.RecentFailedCallAge
 		c.fix = cmp.Or(v.blameMissingPods(c), v.blameVersion(e.cluster, c), blameBeyondGateways(e.facts, c))
 		c.level = c.judge(v, e.cluster)
+		e.raisePortName(c)
 		if c.level == response.LevelInfo {
 			continue
 		}
@@ -83,6 +85,21 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 		f.intents = [][]intent.Path{{c.subject()}}
 		f.call = c
 		f.detail = fmt.Sprint(c.IsIncoming, c.subject(), c.port)
+	}
+}
+
+// raisePortName makes an error of the warning that Istio treats a TCP port as HTTP, if c shows that the port's calls are not HTTP.
+func (e *checks) raisePortName(c *failedCall) {
+	if !c.IsPersistent || c.Reason != intent.FailureOther || c.Method != "" {
+		return
+	}
+	for i, f := range e.findings {
+		if f.check == checkPortName && f.level == response.LevelWarning && f.port != 0 && f.port == c.port && f.concerns(c.service) {
+			raised := *f // other reports share f
+			raised.level = response.LevelError
+			raised.message += " Its calls keep failing, because they are not HTTP."
+			e.findings[i] = &raised
+		}
 	}
 }
 

@@ -95,7 +95,20 @@ func TestFailedCalls(t *testing.T) {
 		i.more = []intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/rules/get", &v1.ClientRuleSpec{Action: v1.Allow, Paths: []string{"/", "/items/*"}, Methods: []string{"GET"}})}
 	}
 
+	tcp := func(i *intents) { i.service.Ports[0].Protocol = "TCP" } // the Service's port is named http
+	notHTTP := request(intent.FailureOther, "client", "", "")
+	virtualAddress := func(e *evidence) {
+		e.client.FailedCalls = persistent(intent.FailedCallKey{Reporter: clientPods, Reason: "NoConnection", Address: newStore(t, tcp).State().VIP(global).V4.String(), Port: 9})
+	}
+
 	checkEvidence(t, "testdata/failedcalls.txt", []evidenceCase{
+		{"a TCP port is named http, and its calls are not HTTP", tcp, notHTTP},
+		{"the same within a cluster", func(i *intents) { tcp(i); local(i) }, func(e *evidence) {
+			e.server.FailedCalls = persistent(intent.FailedCallKey{Reporter: clientPods, Reason: "Other", Host: "svc0.shop.svc", Port: 8080})
+		}},
+		{"the same, only once", tcp, with(notHTTP, func(e *evidence) { e.server.FailedCalls[0].IsPersistent = false })},
+		{"a TCP port is named http, and an HTTP request fails", tcp, request(intent.FailureOther, "client", "GET", "/")},
+		{"another port of a virtual address", tcp, virtualAddress},
 		{"an allowed call keeps failing", nil, noEndpoint},
 		{"it has just begun to fail", nil, with(noEndpoint, func(e *evidence) { e.client.FailedCalls[0].IsPersistent = false })},
 		{"it failed an hour ago", nil, with(noEndpoint, func(e *evidence) {
@@ -326,8 +339,9 @@ func TestDenialsOfOtherRequests(t *testing.T) {
 		e := explainQuestion(t, examiner, why.Question{
 			Client: "p/g0/client", Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(1), Method: "GET", Path: c.asked,
 		})
-		if strings.Contains(e.Message, "denied") != c.want {
-			t.Errorf("%+v: the answer is %q", c, e.Message)
+		isInVerdict, isInNotes := strings.Contains(e.Message, "denied"), strings.Contains(strings.Join(e.FactNotes, " "), "denied")
+		if isInVerdict != (c.want && c.isPersistent) || isInNotes != (c.want && !c.isPersistent) {
+			t.Errorf("%+v: the answer is %q, with the notes %q", c, e.Message, e.FactNotes)
 		}
 	}
 }

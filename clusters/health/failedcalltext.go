@@ -79,6 +79,8 @@ func (c *failedCall) describeCallee() string {
 		return fmt.Sprintf("port %d of %s", c.Port, c.describeReporter())
 	case c.Host != "":
 		return fmt.Sprintf("%s:%d", c.Host, c.Port)
+	case c.virtualHost != "":
+		return fmt.Sprintf("%s:%d", c.virtualHost, c.Port)
 	case c.Address != "":
 		return net.JoinHostPort(c.Address, strconv.Itoa(c.Port))
 	case c.Peer.Namespace != "": // the pod may belong to another tenant

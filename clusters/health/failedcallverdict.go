@@ -16,8 +16,8 @@ func (c *examinedCall) selectFailedCalls() {
 	isAbout := func(call *failedCall) bool {
 		isSameCaller := call.failsAnyCaller() || call.client == appName{c.Group, c.App}
 		isSameCall := call.service == c.Service.Path && call.port == c.Port && isSameCaller
-		// A persistent denial has an unknown cause, which may also affect other requests.
-		isUnrelated := call.mayPredateRules() && !call.mayInclude(c.Method, c.Path)
+		// A persistent failure has an unknown cause, which may also affect other requests.
+		isUnrelated := !call.IsPersistent && !call.mayInclude(c.Method, c.Path)
 		return isSameCall && call.isUnexpected() && !isUnrelated
 	}
 	for _, call := range c.server.calls {
@@ -74,8 +74,6 @@ func (c *examinedCall) applyFailedCalls() {
 	case isPassable && e.call.IsPersistent:
 		c.failHop(e)
 	case !c.isVisible(e):
-	case isPassable:
-		hops[len(hops)-1].Message += "; " + c.outcomeOf(e).Message
 	default:
 		c.notes = append(c.notes, c.outcomeOf(e).Message+".")
 	}
