@@ -27,7 +27,6 @@ var firstRelease = map[protoreflect.FullName]int{
 	"istio.networking.v1alpha3.ServerTLSSettings.insecure_skip_verify":               31,
 	"istio.networking.v1alpha3.TrafficPolicy.RetryBudget.budget_interval":            31,
 
-	"istio.networking.v1alpha3.ClientTLSSettings.ca_cert_credential_name":                   32,
 	"istio.networking.v1alpha3.EnvoyFilter.ListenerMatch.FilterChainMatch.transport_socket": 32,
 	"istio.networking.v1alpha3.LoadBalancerSettings.backend_utilization":                    32,
 	"istio.networking.v1alpha3.OutlierDetection.failure_percentage_threshold":               32,
@@ -35,6 +34,8 @@ var firstRelease = map[protoreflect.FullName]int{
 	"istio.networking.v1alpha3.ServerTLSSettings.alpn_protocols":                            32,
 	"istio.networking.v1alpha3.ServerTLSSettings.ecdh_curves":                               32,
 	"istio.security.v1beta1.JWTRule.presence":                                               32,
+
+	"istio.networking.v1alpha3.ClientTLSSettings.ca_cert_credential_name": 33, // in the 1.32 API, but its istiod ignores it
 }
 
 // ValidateRelease returns an error if spec uses a field that the cluster's Istio release does not support.

@@ -81,7 +81,7 @@ func TestFieldsUnknownToRelease(t *testing.T) {
 	}{
 		{"RequestAuthentication", `{"jwtRules":[{"issuer":"a","jwksUri":"https://a.example/keys","presence":"REQUIRED"}]}`, ".jwtRules[0].presence", 32},
 		{"DestinationRule", `{"host":"a.example.com","trafficPolicy":{"loadBalancer":{"backendUtilization":{}}}}`, ".trafficPolicy.loadBalancer.backendUtilization", 32},
-		{"DestinationRule", `{"host":"a.example.com","trafficPolicy":{"tls":{"mode":"SIMPLE","caCertCredentialName":"ca"}}}`, ".trafficPolicy.tls.caCertCredentialName", 32},
+		{"DestinationRule", `{"host":"a.example.com","trafficPolicy":{"tls":{"mode":"SIMPLE","caCertCredentialName":"ca"}}}`, ".trafficPolicy.tls.caCertCredentialName", 33},
 		{"Gateway", `{"servers":[{"hosts":["*"],"port":{"number":443,"name":"https","protocol":"HTTPS"},"tls":{"mode":"SIMPLE","credentialName":"c","alpnProtocols":["h2"]}}]}`, ".servers[0].tls.alpnProtocols", 32},
 		{"Gateway", `{"servers":[{"hosts":["*"],"port":{"number":443,"name":"https","protocol":"HTTPS"},"tls":{"mode":"SIMPLE","credentialName":"c","ecdhCurves":["X25519"]}}]}`, ".servers[0].tls.ecdhCurves", 32},
 		{"EnvoyFilter", `{"configPatches":[{"applyTo":"CLUSTER","match":{"context":"GATEWAY"},"patch":{"operation":"MERGE_AND_REPLACE_LIST","value":{"name":"a"}}}]}`, ".configPatches[0].patch.operation=MERGE_AND_REPLACE_LIST", 31},
