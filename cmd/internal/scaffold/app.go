@@ -94,7 +94,7 @@ func (g *group) addServices(m *manifests) {
 			continue
 		}
 		if workloads[0].app == nil {
-			g.addApp(strings.TrimSuffix(source.Name, "-headless"), stableLabels(source.Spec.Selector), workloads...)
+			g.addApp(appName(source.Name, workloads), stableLabels(source.Spec.Selector), workloads...)
 			widest[workloads[0].app] = source
 		}
 
@@ -108,6 +108,18 @@ func (g *group) addServices(m *manifests) {
 		}
 		a.services = append(a.services, s)
 	}
+}
+
+// appName returns the name for the app whose workloads a Service selects. An Argo Rollout has a Service for each stage of a release,
+// and all of them select the same app.
+func appName(service string, workloads []*workload) string {
+	for _, stage := range []string{"-canary", "-stable", "-active", "-preview"} {
+		name, isForStage := strings.CutSuffix(service, stage)
+		if isForStage && slices.ContainsFunc(workloads, func(w *workload) bool { return w.kind == "Rollout" || w.name == name }) {
+			return name
+		}
+	}
+	return strings.TrimSuffix(service, "-headless")
 }
 
 // reasonToSkip returns the reason why no document can be generated for Service s, or "" if s is supported.
