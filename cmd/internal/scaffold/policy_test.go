@@ -416,3 +416,29 @@ func TestOtherRootNamespace(t *testing.T) {
 		}
 	}
 }
+
+// TestPortWithoutProtocol has a rule with methods and paths, and a Service whose port for health checks declares no protocol.
+func TestPortWithoutProtocol(t *testing.T) {
+	const manifests = `
+{apiVersion: v1, kind: Pod, metadata: {name: api, labels: {app: api}}, spec: {serviceAccountName: api}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: api},
+  spec: {selector: {app: api}, ports: [{name: http, port: 8080}, {name: health, port: 8001}]}}
+`
+	const fromWeb = "from: [{source: {principals: [cluster.local/ns/shop/sa/web]}}]"
+	const post = `{operation: {methods: [POST], paths: [/], ports: ["8080"]}}`
+
+	var got string
+	for _, test := range []struct{ name, operations string }{
+		{"the rule names only the other port", post},
+		{"another operation names the port", post + `, {operation: {ports: ["8001"]}}`},
+		{"the rule names no port", "{operation: {methods: [POST]}}"},
+	} {
+		policy := policyManifest("shop", "api",
+			"{selector: {matchLabels: {app: api}}, rules: [{"+fromWeb+", to: ["+test.operations+"]}]}")
+		result := generate(t, manifests+policy, Options{Namespace: "shop", Clusters: []string{"a"}})
+		generatedPolicies(t, string(result.Documents)) // the hub must accept the documents
+		got += "--- # " + test.name + "\n" + describe(result)
+	}
+	golden.Check(t, "testdata/policies/undeclared-protocol.yaml", got)
+}

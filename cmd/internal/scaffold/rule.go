@@ -174,6 +174,7 @@ func (r *rule) checkPorts(a *app) error {
 		switch {
 		case p.TargetPort == 0:
 			return fmt.Errorf("the pod port of port %d is unknown", p.Port)
+		case !slices.ContainsFunc(r.operations, func(op operation) bool { return op.matchesPort(p) }):
 		case r.needsHTTP() && p.Protocol == "":
 			return fmt.Errorf("port %d declares no protocol (set its appProtocol, and run this command again)", p.Port)
 		case r.needsHTTP() && slices.ContainsFunc(ports, contradicts):

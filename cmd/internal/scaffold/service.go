@@ -152,8 +152,23 @@ func (s *service) spec(mode, namespace string) (spec v1.ServiceDocumentSpec) {
 		entry := c.entry()
 		entry.Allow = uniteGrants(s.granted, c)
 		spec.Clients = append(spec.Clients, entry)
+		if slices.ContainsFunc(entry.Allow, limitsRequests) {
+			stateProtocols(&spec)
+		}
 	}
 	return spec
+}
+
+// limitsRequests reports whether a converted rule names methods or paths.
+func limitsRequests(r v1.Rule) bool { return r.Call != "" || len(r.Methods)+len(r.Paths) > 0 }
+
+// stateProtocols writes the default protocol into the ports that declare none, as a document with HTTP rules must.
+func stateProtocols(spec *v1.ServiceDocumentSpec) {
+	ports := portsOf(spec)
+	for i := range ports {
+		ports[i].Protocol = cmp.Or(ports[i].Protocol, "TCP")
+	}
+	spec.SetPorts(ports)
 }
 
 // clients returns the clients of a new document, in name order.
