@@ -13,23 +13,17 @@ import (
 	v1 "github.com/meshwright/meshwright/api/v1"
 )
 
-// otherNames lists the fields that users mean by a name from Istio, Kubernetes or EMCO. The hints find the paths of these
-// fields, and of any field at the wrong level, in the types.
+// otherNames lists the fields that users mean by a name from Kubernetes, EMCO or another product. The hints find the paths of
+// these fields, and of any field at the wrong level, in the types.
 var otherNames = map[string][]string{
-	"algorithm":        {"type"},
-	"connectionPool":   {"circuitBreaking"},
-	"hostname":         {"host", "hosts"},
-	"hostnames":        {"hosts"},
-	"host":             {"hosts"},
-	"loadBalancer":     {"loadBalancing"},
-	"mtls":             {"tlsMode"},
-	"outlierDetection": {"circuitBreaking"},
-	"path":             {"pathPrefix"},
-	"secretName":       {"credentialName"},
-	"sessionAffinity":  {"consistentHash"},
-	"sidecar":          {"mesh"},
-	"simple":           {"type"},
-	"uri":              {"path"},
+	"algorithm":       {"type"},
+	"hostname":        {"host", "hosts"},
+	"hostnames":       {"hosts"},
+	"host":            {"hosts"},
+	"path":            {"pathPrefix"},
+	"secretName":      {"credentialName"},
+	"sessionAffinity": {"consistentHash"},
+	"sidecar":         {"mesh"},
 
 	// EMCO's paths
 	"appLabel":            {"labels"},
@@ -118,6 +112,9 @@ var indexRE = regexp.MustCompile(`/\d+\b`)
 // parent returns the path of the object that contains the guess, in the form of [suggestion.path].
 func (g guess) parent() []string { return strings.Split(indexRE.ReplaceAllString(g.at, "[]"), "/")[1:] }
 
+// synonyms returns the names of the fields that the guess may stand for.
+func (g guess) synonyms() []string { return slices.Concat(otherNames[g.name], istioNames[g.name]) }
+
 // A suggestion is a field that may have been meant.
 type suggestion struct {
 	path []string // such as spec, routes[], timeout
@@ -136,7 +133,7 @@ func (g guess) suggestField(t, root reflect.Type) (hint, meant string) {
 		}
 	}
 
-	if hint := otherFeatures[g.name]; hint != "" {
+	if hint := cmp.Or(istioFeatures[t][g.name], otherFeatures[g.name]); hint != "" {
 		return hint, ""
 	}
 	fields := FieldsOf(t)
@@ -146,7 +143,7 @@ func (g guess) suggestField(t, root reflect.Type) (hint, meant string) {
 
 	known := writtenFields(t)
 	var siblings []suggestion
-	for _, name := range otherNames[g.name] {
+	for _, name := range g.synonyms() {
 		if f, isKnown := fields[name]; isKnown {
 			siblings = append(siblings, suggestion{append(g.parent(), name), f})
 		}
@@ -154,10 +151,13 @@ func (g guess) suggestField(t, root reflect.Type) (hint, meant string) {
 	if len(siblings) > 0 {
 		return g.suggest(siblings), siblings[0].path[len(siblings[0].path)-1]
 	}
-	if similar := FindSimilar(g.name, known); len(similar) > 0 {
+
+	// The name of a field elsewhere is a misspelling only if it is one letter off, as port is for ports. Headers is not headless.
+	similar, found := FindSimilar(g.name, known), g.nearestFields(root)
+	if len(similar) > 0 && (len(found) == 0 || editDistance(g.name, similar[0]) == 1) {
 		return "did you mean " + similar[0] + "?", similar[0]
 	}
-	if found := g.nearestFields(root); len(found) > 0 {
+	if len(found) > 0 {
 		return g.suggest(found), ""
 	}
 	if len(known) == 0 {
@@ -184,7 +184,7 @@ func (g guess) nearestFields(root reflect.Type) []suggestion {
 	if root == nil {
 		return nil
 	}
-	found := findFields(root, nil, append([]string{g.name}, otherNames[g.name]...))
+	found := findFields(root, nil, append(g.synonyms(), g.name))
 	from := g.parent()
 	steps := func(s suggestion) int {
 		common := 0

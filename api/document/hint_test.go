@@ -1,13 +1,15 @@
 package document
 
 import (
+	"maps"
+	"slices"
 	"testing"
 )
 
-// TestOtherNamesLeadToFields checks that the table names no field that has been renamed or removed.
+// TestOtherNamesLeadToFields checks that the tables name no field that has been renamed or removed.
 func TestOtherNamesLeadToFields(t *testing.T) {
-	for other, names := range otherNames {
-		for _, name := range names {
+	for _, other := range slices.AppendSeq(slices.Collect(maps.Keys(otherNames)), maps.Keys(istioNames)) {
+		for _, name := range (guess{name: other}).synonyms() {
 			var found []suggestion
 			for _, form := range Forms {
 				found = append(found, findFields(form.Type, nil, []string{name})...)
