@@ -72,6 +72,7 @@ func (r reply) namedWarnings(t testing.TB) (warnings []warning.Warning) {
 func TestWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
+	s.patchSpec(edge1, `"delivery":"bundle"`)
 	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", servicePath+"/status", "").warnings(t))
 	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", edge1URL+"/status", "").warnings(t))
 
@@ -81,7 +82,7 @@ func TestWarnings(t *testing.T) {
 	withDeletion := []any{said[0], "on acme/edge-1: " + pruningWarning}
 	diff(t, "dry run", any(withDeletion), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
 	diff(t, "updated", any(withDeletion), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
-	diff(t, "sent again", []any{"a request with this Idempotency-Key was already applied at revision 8"},
+	diff(t, "sent again", []any{"a request with this Idempotency-Key was already applied at revision 9"},
 		s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
 	diff(t, "unchanged", any(said), s.must(200, "PUT", servicePath, open).warnings(t))
 	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
@@ -200,6 +201,7 @@ func (s *server) warningsAndProblems(path string) []warning.Warning {
 func TestDeletionWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
+	s.patchSpec(edge1, `"delivery":"bundle"`)
 	r := s.must(200, "DELETE", servicePath+"?cascade=true", "")
 	diff(t, "warnings", []any{
 		"on acme/edge-1: " + pruningWarning,

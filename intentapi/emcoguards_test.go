@@ -26,6 +26,7 @@ func TestExemptWrites(t *testing.T) {
 func TestEMCODeletionWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
+	s.patchSpec(edge1, `"delivery":"bundle"`)
 	r := s.must(204, "DELETE", adapterService+"?cascade=true", "")
 	diff(t, "warnings", []string{
 		`299 - "on acme/edge-1: ` + pruningWarning + `"`,

@@ -145,6 +145,7 @@ func TestRepeatedWriteHasOldETag(t *testing.T) {
 func TestEMCOWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
+	s.patchSpec(edge1, `"delivery":"bundle"`)
 	open := strings.Replace(adapterServiceBody, `"port"`, `"authorization":"open","port"`, 1)
 	want := []any{"rule web/read: this rule has no effect, because the service's authorization is open and allows all callers"}
 	put := func() any {

@@ -66,13 +66,15 @@ func changesOnlyEndpoints(changes []state.Change) bool {
 }
 
 // mayHaveStaleCopies reports whether a cluster is in use, and may get its Istio objects from a tool that doesn't report
-// to the hub.
+// to the hub. The default delivery alone is no sign of such a tool: it is also that of a cluster whose agent has yet to join.
 func (w *write) mayHaveStaleCopies(cluster intent.Path) bool {
 	record := w.diff.New.Get(cluster)
 	if record == nil || record.IsShutOut() || w.isPruned(cluster) {
 		return false
 	}
-	return !record.ClusterSpec().Planned && record.ClusterSpec().Delivery != v1.DeliverXDS
+	spec := record.ClusterSpec()
+	mayUseBundle := spec.Delivery == v1.DeliverBundle || (spec.Delivery != v1.DeliverXDS && w.hasDirectIstiod(cluster))
+	return !spec.Planned && mayUseBundle
 }
 
 // mayLeaveStaleCopies reports whether a unit may cause a warning of warnOfStaleCopies. It is much cheaper than comparing

@@ -57,7 +57,12 @@ func TestStaleCopyWarningByCluster(t *testing.T) {
 		"delivery xds":         {direct(0, v1.DeliverXDS), nil},
 		"delivery bundle":      {direct(0, v1.DeliverBundle), staleCopyWarning("c0")},
 		"the client's cluster": {func(h hub) { h.MustApply(h.t, h.directCluster(0, v1.DeliverXDS), h.directCluster(1, v1.DeliverBoth)) }, nil},
-		"no direct istiod":     {func(hub) {}, staleCopyWarning("c0")},
+		"no sign of a bundle":  {func(hub) {}, nil},
+		"only a bundle": {func(h hub) {
+			spec := fleettest.ClusterSpec(0)
+			spec.Delivery = v1.DeliverBundle
+			h.MustApply(h.t, fleettest.PutOp(h.t, fleettest.ClusterPath(0), spec, "index", "0"))
+		}, staleCopyWarning("c0")},
 		"an istiod that needs no allowUnauthenticated": {func(h hub) { h.acknowledge(fromIstiod) }, staleCopyWarning("c0")},
 		"an installer": {func(h hub) {
 			direct(0, v1.DeliverBundle)(h)
@@ -258,7 +263,7 @@ func TestAddressesChangeNoPolicy(t *testing.T) {
 // TestHarmlessWriteComparesNoObjects edits the record of a cluster whose units all keep their objects.
 func TestHarmlessWriteComparesNoObjects(t *testing.T) {
 	const documents = `{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: mill},
-  spec: {region: REGION, gateways: [{name: in, role: ingress, addresses: [192.0.2.1]}]}}
+  spec: {region: REGION, delivery: bundle, gateways: [{name: in, role: ingress, addresses: [192.0.2.1]}]}}
 ---
 {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default},
   spec: {namespace: default, undeclared: deny, apps: {ledger: {labels: {app: ledger}}}, placements: [{apps: [ledger], clusters: [mill]}]}}
