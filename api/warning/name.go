@@ -97,7 +97,7 @@ const (
 	ServicesUndeclared Name = "ServicesUndeclared"
 	// TargetPortMissing means that a port has no targetPort, so clients may call every port of the pods.
 	TargetPortMissing Name = "TargetPortMissing"
-	// TokenNotRequired means that an allow rule lets outside callers skip the service's token, but doesn't say so.
+	// TokenNotRequired means that an allow rule lets callers skip a token that the service or another rule requires.
 	TokenNotRequired Name = "TokenNotRequired"
 	// ValueNeverMatches means that no request can match a path or an audience, such as a path that is not percent-encoded.
 	ValueNeverMatches Name = "ValueNeverMatches"

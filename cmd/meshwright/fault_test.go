@@ -153,6 +153,9 @@ func TestHalfOpenSettings(t *testing.T) {
 		strip   = "routes: [{name: strip, match: [{path: {prefix: /api/}}, {path: {exact: /api}}], rewrite: {path: /}}], "
 		v1, v2  = "{weight: 100, version: {labels: {v: '1'}}}", "{weight: 100, version: {labels: {v: '2'}}}"
 		testers = "{name: testers, match: [{headers: {x-tester: {exact: 'yes'}}}], split: [" + v2 + "]}"
+		public  = "expose: {hosts: [api.example]}, jwt: [{issuer: i, jwksUri: 'https://i.shop.svc/keys', audiences: [shop]}], " +
+			"clients: [web, {name: public, cidrs: [0.0.0.0/0], "
+		noToken = "when: [{key: request.auth.principal, notValues: ['*']}]"
 		office  = "expose: {hosts: [api.example]}, clients: [{name: office, cidrs: [192.0.2.0/24]}]"
 	)
 	hub := hubAt(t, mustStart(t))
@@ -180,6 +183,9 @@ func TestHalfOpenSettings(t *testing.T) {
 		"clients: [web], routes: [{name: copy, mirror: {version: {labels: {v: '2'}}}}]":                                       "ordinary calls reach that version too",
 		"clients: [web], routes: [{name: all, split: [{weight: 90, cluster: a}, {weight: 10, version: {labels: {v: '2'}}}]}]": "ordinary calls reach that version too",
 		"clients: [web], routes: [" + testers + ", {name: all, split: [" + v1 + "]}]":                                         "",
+
+		public + "allow: [{methods: [GET], anonymous: true}, {paths: [/admin/*], users: [{issuer: i}]}]}]": "GET /admin/* needs no token",
+		public + "allow: [{anonymous: true}], deny: [{paths: [/admin], " + noToken + "}]}]":                "",
 
 		"authorization: audit, " + office: "with authorization: audit, callers outside the mesh need no token, and may call from any address",
 		office:                            "",

@@ -37,6 +37,7 @@ var faultFinders = []faultFinder{
 	omittedTargetPorts,
 	omittedAudiences,
 	tokenlessRules,
+	cancelledTokens,
 	cancelledLimits,
 	voidRules,
 	rewrittenRules,
