@@ -99,7 +99,7 @@ const (
 	TargetPortMissing Name = "TargetPortMissing"
 	// TokenNotRequired means that an allow rule lets callers skip a token that the service or another rule requires.
 	TokenNotRequired Name = "TokenNotRequired"
-	// ValueNeverMatches means that no request can match a path or an audience, such as a path that is not percent-encoded.
+	// ValueNeverMatches means that no request can match a path, a port or an audience, such as a path that is not percent-encoded.
 	ValueNeverMatches Name = "ValueNeverMatches"
 )
 

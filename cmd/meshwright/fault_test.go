@@ -187,6 +187,9 @@ func TestHalfOpenSettings(t *testing.T) {
 		public + "allow: [{methods: [GET], anonymous: true}, {paths: [/admin/*], users: [{issuer: i}]}]}]": "GET /admin/* needs no token",
 		public + "allow: [{anonymous: true}], deny: [{paths: [/admin], " + noToken + "}]}]":                "",
 
+		strip + "clients: [{name: web, deny: [{ports: [8080]}]}]": "port 8080 is not a port of the service",
+		strip + "clients: [{name: web, deny: [{ports: [80]}]}]":   "",
+
 		"authorization: audit, " + office: "with authorization: audit, callers outside the mesh need no token, and may call from any address",
 		office:                            "",
 	} {

@@ -40,6 +40,7 @@ var faultFinders = []faultFinder{
 	cancelledTokens,
 	cancelledLimits,
 	voidRules,
+	voidDeniedPorts,
 	rewrittenRules,
 	voidRoutes,
 	unpinnedVersions,

@@ -101,8 +101,8 @@ func checkLiteralPath(about intent.Path, path, remedy string) (_ plan.Problem, i
 	return plan.Problem{}, false
 }
 
-// OnlyDeniesNothing reports whether the changes within groups only add deny rules, or paths in such rules, that no request can match. Such a
-// write looks like a revocation, but revokes nothing.
+// OnlyDeniesNothing reports whether the changes within groups only add deny rules, or paths or ports in such rules, that no request can
+// match. Such a write looks like a revocation, but revokes nothing.
 func OnlyDeniesNothing(d *diff.Diff) bool {
 	for _, c := range d.Changes {
 		if c.Path.Group() == "" {
@@ -111,15 +111,16 @@ func OnlyDeniesNothing(d *diff.Diff) bool {
 		if c.Path.Kind() != intent.KindClientRule || c.New == nil || c.New.ClientRuleSpec().Action != v1.Deny {
 			return false
 		}
-		after := withoutVoidPaths(d.New, c.New)
-		if len(after.Paths) > 0 && (c.Old == nil || !intent.IsSameEncoded(withoutVoidPaths(d.Old, c.Old), after)) {
+		after := withoutVoidValues(d.New, c.New)
+		if len(after.Paths) > 0 && (c.Old == nil || !intent.IsSameEncoded(withoutVoidValues(d.Old, c.Old), after)) {
 			return false
 		}
 	}
 	return true
 }
 
-func withoutVoidPaths(st *state.State, rule *intent.Object) v1.ClientRuleSpec {
+// withoutVoidValues returns a deny rule without the paths and ports that no request can match. It has no paths if it matches nothing.
+func withoutVoidValues(st *state.State, rule *intent.Object) v1.ClientRuleSpec {
 	routes := rewritingRoutes(st, st.Get(rule.Path.Service()))
 	spec := *rule.ClientRuleSpec()
 	spec.Paths = slices.DeleteFunc(slices.Clone(spec.Paths), func(path string) bool {
@@ -127,5 +128,10 @@ func withoutVoidPaths(st *state.State, rule *intent.Object) v1.ClientRuleSpec {
 		_, route := findVoidRewrite(st, routes, rule, path)
 		return (isVoid && !mayMeanDotFiles(path)) || route != ""
 	})
+
+	spec.Ports = slices.DeleteFunc(slices.Clone(spec.Ports), func(port int) bool { return !mayCallPort(st, rule.Path.Parent(), port) })
+	if len(spec.Ports) == 0 && len(rule.ClientRuleSpec().Ports) > 0 {
+		spec.Paths = nil
+	}
 	return spec
 }
