@@ -230,6 +230,8 @@ const (
 
 // Routes and traffic policies.
 const (
+	// IdleTimeoutCapped means that a service's own sidecars close idle TCP connections before its idleTimeout.
+	IdleTimeoutCapped Name = "IdleTimeoutCapped"
 	// LoadBalancingIgnored means that a load balancing setting has no effect on some calls.
 	LoadBalancingIgnored Name = "LoadBalancingIgnored"
 	// LocalityWeightsIgnored means that calls don't follow a service's locality weights.
@@ -547,7 +549,7 @@ var Names = []Name{
 	DNSAddressOmitted, DNSNameNotPublished, EgressGatewayMissing, ExposeTLSIgnored, IngressGatewayMissing, PortNotExposed,
 	SharedHostIncomplete,
 
-	LoadBalancingIgnored, LocalityWeightsIgnored, MirrorIgnored, RouteClientIgnored,
+	IdleTimeoutCapped, LoadBalancingIgnored, LocalityWeightsIgnored, MirrorIgnored, RouteClientIgnored,
 	RouteUnreachable, SettingNeedsMesh, SidecarScopeHidesHost, SidecarScopeIgnored, SplitClusterIgnored, VersionUnpinned,
 	VersionWithoutPods,
 

@@ -10,7 +10,6 @@ var retired = []Name{
 	"AppUnused",
 	"CanaryReplaced",
 	"FailureAccepted",
-	"IdleTimeoutCapped",
 	"NamespaceDefaulted",
 	"NoAllowRules",
 	"NoOutsideClients",

@@ -19,7 +19,7 @@ import (
 // exampleFindings lists the expected warnings and errors of the examples in each file, by a part of their text.
 var exampleFindings = map[string][]string{
 	// EMCO's format has no service accounts, and the file shows a skipped document.
-	"deploy/example/emco.yaml": {"[ClientIdentifiedByNamespace ", "[PeersRefused ", "[DocumentSkipped "},
+	"deploy/example/emco.yaml": {"[ClientIdentifiedByNamespace ", "[DocumentSkipped "},
 
 	// These pages show a mistake, and the warning or error that it causes.
 	"docs/reference/intents.md":   {"[IstioAnalysisError istioresource/shop/prod/ratings]"},

@@ -142,6 +142,27 @@ func TestValidateExport(t *testing.T) {
 	}
 }
 
+// TestStrictAcceptsSoundServices validates services whose warnings don't mean that the document is wrong.
+func TestStrictAcceptsSoundServices(t *testing.T) {
+	const documents = `
+- {apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: a}, spec: {}}
+- apiVersion: meshwright.io/v1
+  kind: Group
+  metadata: {name: default}
+  spec: {namespace: shop, apps: {db: {labels: {app: db}, serviceAccount: %s}}, placements: [{apps: [db, web], clusters: [a]}]}
+- {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: db}, spec: {port: 5432, targetPort: 5432, clients: [web], %s}}`
+	for name, text := range map[string]string{
+		"PeersRefused":      fmt.Sprintf(documents, "default", ""),
+		"IdleTimeoutCapped": fmt.Sprintf(documents, "db", "trafficPolicy: {idleTimeout: 8h}"),
+	} {
+		got := mustRun(t, text, nil, "validate", "--strict", "-f", "-")
+		want := "warning: MESSAGE [" + name + " service/default/default/db]\nValidated 3 objects against an empty store: no errors, 1 warning.\n"
+		if diff := cmp.Diff(want, regexp.MustCompile(`: .* \[`).ReplaceAllString(got, ": MESSAGE [")); diff != "" {
+			t.Errorf("(-want +got):\n%s", diff)
+		}
+	}
+}
+
 // TestValidateManyObjects checks files with more than a thousand clients.
 func TestValidateManyObjects(t *testing.T) {
 	var files strings.Builder

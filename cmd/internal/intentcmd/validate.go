@@ -63,7 +63,7 @@ func newValidate() *cobra.Command {
 	cmd.Flags().StringArrayVar(&acceptFiles, "accept-file", nil,
 		"A `file` with the NAME and OBJECT of one warning per line. These warnings are not errors, even with --strict.")
 	cmd.Flags().BoolVar(&files.isStrict, "strict", false,
-		"Treat warnings, such as a misspelled app name, as errors, unless they only say that access is revoked, or the hub decides about them. Reject EMCO documents that would be skipped.")
+		"Treat warnings, such as a misspelled app name, as errors, unless they only say that access is revoked, they describe a default, or the hub decides about them. Reject EMCO documents that would be skipped.")
 	return cmd
 }
 
@@ -81,6 +81,9 @@ func oneLine(message string) string { return cleanLine(strings.ReplaceAll(messag
 var lenientWarnings = []warning.Name{
 	// These follow from revoking the last client or rule.
 	warning.NoClients, warning.AllowRuleDenied,
+
+	// These may be in order, and the documents can't show that: most pods have no peers, and the hub doesn't see their proxyMetadata.
+	warning.IdleTimeoutCapped, warning.PeersRefused,
 
 	// The hub refuses these faults if they are new, and only the hub knows whether they are already stored.
 	warning.AudiencesMissing, warning.ClientMatchesGateway, warning.OutsideLimitIgnored, warning.TargetPortMissing,

@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -30,4 +31,32 @@ func TestFailoverToUnknownRegion(t *testing.T) {
 	expectWarnings(t, m, service(v1.Failover{From: "us", To: "asia"})) // the service need not run there yet
 	expectWarnings(t, m, service(v1.Failover{From: "usa", To: "eu"}), unknown("usa"))
 	expectWarnings(t, m, service(v1.Failover{From: "usa", To: "europe"}, v1.Failover{From: "asia", To: "europe"}), unknown("europe"))
+}
+
+// TestIdleTimeoutWarning sets idle timeouts, and expects a warning if the service's own sidecars would end a session earlier.
+func TestIdleTimeoutWarning(t *testing.T) {
+	capped := []string{"service catalog: trafficPolicy.idleTimeout is 8h, but the sidecars of the service's pods " +
+		"close idle TCP connections after an hour: also set ISTIO_META_IDLE_TIMEOUT in the proxyMetadata of those pods, and restart them"}
+	for _, test := range []struct {
+		group, service, before, after string
+		want                          []string
+	}{
+		{"", "protocol: TCP", "5m", "8h", capped},
+		{"", "protocol: TLS", "5m", "8h", capped},
+		{"", "protocol: TCP", "8h", "8h", nil},
+		{"", "protocol: TCP", "5m", "1h", nil},
+		{"", "protocol: HTTP", "5m", "8h", nil}, // an idle HTTP connection carries no request
+		{"", "protocol: TCP, mesh: no-proxy", "5m", "8h", nil},
+		{"dataPlane: ambient", "protocol: TCP", "5m", "8h", nil},
+	} {
+		documents := func(timeout string) string {
+			return shopDocuments(test.group, test.service+", clients: [till], trafficPolicy: {idleTimeout: "+timeout+"}")
+		}
+		others := warningsOfEdit(t, documents("1m"), documents("2m"))
+		got := warningsOfEdit(t, documents(test.before), documents(test.after))
+		got = slices.DeleteFunc(got, func(w string) bool { return slices.Contains(others, w) })
+		if !slices.Equal(got, test.want) {
+			t.Errorf("%+v: got %q", test, got)
+		}
+	}
 }
