@@ -25,10 +25,12 @@ spec:
   - hosts:
     - '*/api.shop.mesh.internal'
     - '*/bare.shop.mesh.internal'
+    - '*/open.shop.mesh.internal'
     - '*/plain.shop.mesh.internal'
     - ./*
     - ./api.shop.svc.cluster.local
     - ./bare.shop.svc.cluster.local
+    - ./open.shop.svc.cluster.local
     - ./outside.shop.svc.cluster.local
     - ./pay.example.net
     - ./plain.shop.svc.cluster.local
