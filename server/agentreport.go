@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"google.golang.org/grpc/codes"
@@ -79,9 +80,9 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest, hu
 				Errors: []string{"the hub rejected the agent's facts: " + field.SanitizeText(field.Clip(err.Error()))},
 			}
 		}
-		if s.config.Store.State().Format() < state.Format5 && dropFormat5Facts(facts) {
+		if format := s.config.Store.State().Format(); dropNewerFacts(facts, format) {
 			// With the agent's own digest, the hub would not ask for the whole facts after the store's upgrade.
-			factsDigest = agentpb.Digest([]byte(factsDigest))
+			factsDigest = agentpb.Digest(fmt.Append(nil, factsDigest, format))
 		}
 	}
 	revision := intent.Revision(in.Revision)
@@ -108,14 +109,21 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest, hu
 	return out, nil
 }
 
-// dropFormat5Facts clears the facts that store format 1 lacks, and reports whether there were any.
-func dropFormat5Facts(facts *intent.ClusterFacts) bool {
-	if facts.Kubernetes == nil {
+// dropNewerFacts clears the facts that a store format lacks, and reports whether there were any.
+func dropNewerFacts(facts *intent.ClusterFacts, format intent.Format) bool {
+	k := facts.Kubernetes
+	if k == nil {
 		return false
 	}
-	hasDropped := false
-	for _, w := range facts.Kubernetes.Workloads {
-		if w.Service != nil && w.Service.HidesCallers {
+
+	count := len(k.Routing)
+	if format < state.Format6 {
+		k.Routing = slices.DeleteFunc(k.Routing, func(o intent.RoutingFacts) bool { return o.Kind == "ServiceEntry" || len(o.Ports) > 0 })
+	}
+	hasDropped := len(k.Routing) < count
+
+	for _, w := range k.Workloads {
+		if format < state.Format5 && w.Service != nil && w.Service.HidesCallers {
 			w.Service.HidesCallers = false
 			hasDropped = true
 		}

@@ -18,7 +18,10 @@ func TestFactsWaitForTheirFormat(t *testing.T) {
 	h := startServer(t, m)
 	cluster := clusterPath("a")
 	gateway := intent.WorkloadFacts{Service: &intent.ServiceFacts{HidesCallers: true}}
-	facts, err := intent.CBOREncoding.Marshal(intent.ClusterFacts{Kubernetes: &intent.KubernetesFacts{Workloads: []intent.WorkloadFacts{gateway}}})
+	facts, err := intent.CBOREncoding.Marshal(intent.ClusterFacts{Kubernetes: &intent.KubernetesFacts{
+		Workloads: []intent.WorkloadFacts{gateway},
+		Routing:   []intent.RoutingFacts{{Kind: "ServiceEntry", Ports: []intent.EntryPort{{Port: 443}}}},
+	}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,6 +53,17 @@ func TestFactsWaitForTheirFormat(t *testing.T) {
 	}
 	if !report() {
 		t.Error("the upgraded store lacks the fact")
+	}
+
+	entries := func() int { return len(h.store.State().Facts(cluster).Facts.Kubernetes.Routing) }
+	if entries() > 0 {
+		t.Error("a store in format 5 contains the ServiceEntry")
+	}
+	if _, err := h.store.Propose(t.Context(), &state.Outcome{Format: state.Format6, At: fleettest.Epoch}); err != nil {
+		t.Fatal(err)
+	}
+	if report(); entries() == 0 {
+		t.Error("a store in format 6 lacks the ServiceEntry")
 	}
 }
 

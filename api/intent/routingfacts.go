@@ -2,7 +2,7 @@ package intent
 
 import "slices"
 
-// RoutingFacts describe a VirtualService, a DestinationRule, a Sidecar or a Gateway that istiod has.
+// RoutingFacts describe a VirtualService, a DestinationRule, a Sidecar, a Gateway or a ServiceEntry that istiod has.
 //
 // For a Gateway, Hosts and TLS describe only the AUTO_PASSTHROUGH servers that have wildcard hosts, and Gateways contains
 // its own pod selector.
@@ -40,6 +40,15 @@ type RoutingFacts struct {
 	// These fields describe a DestinationRule.
 	HasSubsets bool      `json:"hasSubsets,omitempty"`
 	TLS        []PortTLS `json:"tls,omitempty"`
+
+	Ports []EntryPort `json:"ports,omitempty"` // only for a ServiceEntry
+}
+
+// An EntryPort is a port of a ServiceEntry.
+type EntryPort struct {
+	Port       int  `json:"port"`
+	TargetPort int  `json:"targetPort,omitempty"` // 0 if it equals Port
+	IsHTTP     bool `json:"isHTTP,omitempty"`
 }
 
 // PortTLS is the TLS mode that a DestinationRule sets for a port.
@@ -63,7 +72,7 @@ func IsRoutingWithinLimits(objects []RoutingFacts) bool {
 	values := 0
 	for _, f := range objects {
 		values += len(f.Hosts) + len(f.ExportTo) + len(f.Selects) + len(f.Destinations) + len(f.TLS)
-		values += len(f.Gateways) + len(f.GatewayServices)
+		values += len(f.Gateways) + len(f.GatewayServices) + len(f.Ports)
 	}
 	return len(objects) <= MaxFactWorkloads && values <= maxRoutingValues
 }

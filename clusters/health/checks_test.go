@@ -169,8 +169,14 @@ func TestFindings(t *testing.T) {
 		policyOf  = "hasPolicy: true, tls: [{}]"
 		ourRule   = rule + "isManaged: true, hasSubsets: true"
 		atGateway = ourRule + ", namespace: istio-system, exportTo: [.]"
+		entry     = "kind: ServiceEntry, namespace: egress, hosts: [bank.example], "
+		ourEntry  = "kind: ServiceEntry, isManaged: true, hosts: [bank.example], ports: [{port: 80, isHTTP: true}]"
 		public    = "kind: VirtualService, gateways: [istio=eastwestgateway], destinations: [svc0.shop.svc.cluster.local]"
 	)
+	bank := func(i *intents) {
+		spec := &v1.ExternalServiceSpec{App: "client", Host: "bank.example", Port: 80, Protocol: "HTTP"}
+		i.more = []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0)+"/external-services/bank", spec)}
+	}
 	// httpRoute adds a gateway that istiod has deployed beside the apps, and its route to the service.
 	httpRoute := func(f *facts) {
 		f.k.Gateways = []intent.GatewayFacts{{Namespace: "shop", Name: "door", Service: "door-istio", ServiceAccount: "door-istio"}}
@@ -472,6 +478,15 @@ func TestFindings(t *testing.T) {
 		{"a Sidecar that hides the global name", nil, routing("kind: Sidecar, hosts: [./*.svc.cluster.local]")},
 		{"a Sidecar that excludes the namespace", local, routing("kind: Sidecar, hosts: ['*/*', ~shop/*]")},
 		{"a mesh-wide Sidecar, and sidecarScope", nil, routing("kind: Sidecar, namespace: istio-system, hosts: [istio-system/*]", "kind: Sidecar, isManaged: true")},
+		{"a ServiceEntry with another port", bank, routing(ourEntry, entry+"ports: [{port: 80, isHTTP: true}, {port: 8443}]")},
+		{"a ServiceEntry with another target port", bank, routing(ourEntry, entry+"ports: [{port: 80, targetPort: 443, isHTTP: true}]")},
+		{"a ServiceEntry whose rule originates TLS", bank, routing(ourEntry, entry+"ports: [{port: 80, isHTTP: true}]",
+			"kind: DestinationRule, namespace: egress, hosts: [bank.example], tls: [{mode: SIMPLE}]")},
+		{"a ServiceEntry with the same port", bank, routing(ourEntry, entry+"ports: [{port: 80, isHTTP: true}]")},
+		{"a ServiceEntry for its own namespace", bank, routing(ourEntry, entry+"exportTo: [.], ports: [{port: 8443}]")},
+		{"a ServiceEntry that is merged", bank, routing(ourEntry, "kind: ServiceEntry, hosts: [bank.example], ports: [{port: 8443}]")},
+		{"a ServiceEntry for the global name", nil, routing(strings.ReplaceAll(ourEntry, "bank.example", "svc0.shop.mesh.internal"),
+			"kind: ServiceEntry, namespace: egress, hosts: [svc0.shop.mesh.internal], ports: [{port: 9090}]")},
 		{"Istio's sample Gateway", nil, routing(allLocal + "gateways: [istio=eastwestgateway], tls: [{port: 15443}]")},
 		{"a wildcard Gateway for all pods", nil, routing(allLocal + "tls: [{port: 15443}]")},
 		{"a wildcard Gateway for other pods", nil, routing(allLocal + "gateways: [istio=other], tls: [{port: 15443}]")},

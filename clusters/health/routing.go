@@ -43,8 +43,8 @@ type routingProblem struct {
 
 const callersPlaceholder = "{callers}"
 
-// routingChecks compares the declared calls with the VirtualServices, DestinationRules, Sidecars and Gateways that Meshwright
-// does not manage. See docs/design/routing.md#foreign-routing-objects.
+// routingChecks compares the declared calls with the VirtualServices, DestinationRules, Sidecars, Gateways and ServiceEntries that
+// Meshwright does not manage. See docs/design/routing.md#foreign-routing-objects.
 type routingChecks struct {
 	*checks
 	table     *routingTable
@@ -138,6 +138,7 @@ func (r routingChecks) findAtCaller(c *callee, from intent.Workload) (out []rout
 			out = append(out, hiddenName(c, r.table.sidecarOf(from), from, name, len(hidden) == len(names)))
 			continue
 		}
+		out = append(out, r.findHiddenEntries(c, from, name)...)
 		out = append(out, r.findVirtualServices(from, name)...)
 
 		// A route leads calls from one name to the other, and only the destination's rules apply.

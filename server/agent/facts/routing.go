@@ -92,7 +92,9 @@ func (c *cluster) describeRouting(
 		}
 		return f, len(f.Hosts) > 0 && !f.IsManaged
 	case "ServiceEntry":
-		return f, false
+		// Entries compete only for the same host. A wildcard in another entry still applies to the other hosts.
+		f.Hosts = slices.DeleteFunc(slices.Clone(f.Hosts), func(host string) bool { return !slices.Contains(declared, host) })
+		return f, len(f.Hosts) > 0
 	}
 
 	declaredAmong := func(hosts []string) (out []string) {

@@ -20,6 +20,9 @@ func TestRoutingFacts(t *testing.T) {
 - {kind: DestinationRule, namespace: bank, name: other-namespace, hosts: [web]}
 - {kind: VirtualService, namespace: shop, name: undeclared, hosts: [cart]}
 - {kind: ServiceEntry, namespace: shop, name: db, isManaged: true, hosts: [db.mesh.internal]}
+- {kind: ServiceEntry, namespace: shop, name: e-bank, isManaged: true, hosts: [bank.example], ports: [{port: 443}]}
+- {kind: ServiceEntry, namespace: egress, name: f-partners, hosts: [bank.example, post.example], ports: [{port: 80, targetPort: 443}]}
+- {kind: ServiceEntry, namespace: egress, name: undeclared, hosts: [post.example, "*.example"]}
 - {kind: VirtualService, namespace: shop, name: a-global, hosts: ["*.mesh.internal", other.example], destinations: [web]}
 - {kind: Gateway, namespace: edge, name: public, hasSelector: true, selector: {istio: ingress}}
 - {kind: VirtualService, namespace: shop, name: b-public, gateways: [edge/public, edge/missing], destinations: [web, cart]}
@@ -32,6 +35,8 @@ func TestRoutingFacts(t *testing.T) {
 - {kind: VirtualService, namespace: shop, name: b-public, gateways: [istio=ingress], destinations: [web.shop.svc.example]}
 - {kind: Sidecar, namespace: shop, name: c-canary, hosts: [./*], hasSelector: true, selects: [app=web]}
 - {kind: Gateway, namespace: edge, name: d-local, hosts: ["*.local"], hasSelector: true, gateways: [istio=eastwest]}
+- {kind: ServiceEntry, namespace: shop, name: e-bank, isManaged: true, hosts: [bank.example], ports: [{port: 443}]}
+- {kind: ServiceEntry, namespace: egress, name: f-partners, hosts: [bank.example], ports: [{port: 80, targetPort: 443}]}
 - {kind: DestinationRule, namespace: shop, name: ours, isManaged: true, hosts: [web.shop.svc.example]}
 - {kind: DestinationRule, namespace: shop, name: chart, hosts: [web.shop.svc.example]}`
 	var seen istiod.Observation

@@ -10,6 +10,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -57,8 +58,9 @@ func parseRoutingObject(snap *snapshot.Snapshot, t *resource.Type, o *Object, is
 	case *networking.Gateway:
 		r.setGateway(spec, o.Metadata.Annotations[servicesAnnotation])
 	case *networking.ServiceEntry:
-		r.Hosts = spec.Hosts
+		r.setEntry(spec)
 	}
+
 	r.HasSelector = len(r.Selector) > 0
 	slices.Sort(r.ExportTo)
 	return r, true
@@ -87,6 +89,18 @@ func importedHosts(spec *networking.Sidecar) (hosts []string) {
 		hosts = append(hosts, listener.Hosts...)
 	}
 	return hosts
+}
+
+func (r *RoutingObject) setEntry(spec *networking.ServiceEntry) {
+	r.Hosts = spec.Hosts
+	r.ExportTo = spec.ExportTo
+	for _, p := range spec.Ports {
+		port := intent.EntryPort{Port: int(p.Number), IsHTTP: v1.Protocol(strings.ToUpper(p.Protocol)).IsHTTP()}
+		if p.TargetPort != p.Number {
+			port.TargetPort = int(p.TargetPort)
+		}
+		r.Ports = append(r.Ports, port)
+	}
 }
 
 func (r *RoutingObject) setGateway(spec *networking.Gateway, services string) {
