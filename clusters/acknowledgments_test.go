@@ -77,7 +77,7 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 
 	tr = NewTracker(TrackerConfig{Store: m, Now: newClock()})
 	diff(t, "status after a restart", response.XDSStatus{
-		Connectivity: response.Disconnected, Since: at(9), Connections: []response.ConnectionStatus{},
+		Connectivity: response.Disconnected, Since: at(9), IsSinceEstimated: true, Connections: []response.ConnectionStatus{},
 		Types: []response.TypeStatus{
 			{Type: serviceEntries, Acknowledged: &response.VersionAt{Version: "s2", Revision: 5, At: at(7)}},
 			{Type: virtualServices, Acknowledged: &response.VersionAt{Version: "v3", Revision: 6, At: at(9)}},

@@ -14,10 +14,12 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 		s.Connectivity == response.NeverSeen:
 		s.Connectivity = other.Connectivity
 		s.Since = other.Since
+		s.IsSinceEstimated = other.IsSinceEstimated
 	case s.Connectivity != other.Connectivity:
 	case s.Connectivity == response.Connected && other.Since.Before(s.Since),
-		s.Connectivity == response.Disconnected && other.Since.After(s.Since):
+		s.Connectivity == response.Disconnected && !other.Since.Before(s.Since):
 		s.Since = other.Since
+		s.IsSinceEstimated = other.IsSinceEstimated
 	}
 
 	s.ViaAgent = s.ViaAgent || other.ViaAgent

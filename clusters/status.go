@@ -18,12 +18,7 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if history := t.clusters[cluster]; history != nil {
-		own := history.status(st, t.member, t.now)
-		if own.Connectivity != response.NeverSeen { // more recent than the stored values
-			out.Connectivity = own.Connectivity
-			out.Since = own.Since
-		}
-		Merge(&out, own)
+		Merge(&out, history.status(st, t.member, t.now))
 	}
 	return out
 }
@@ -37,7 +32,8 @@ func storedStatus(stored map[string]intent.Acknowledgment) response.XDSStatus {
 	}
 	for _, t := range out.Types {
 		out.Connectivity = response.Disconnected
-		if t.Acknowledged.At.After(out.Since) { // when the cluster was last seen
+		out.IsSinceEstimated = true // the store doesn't record connections
+		if t.Acknowledged.At.After(out.Since) {
 			out.Since = t.Acknowledged.At
 		}
 	}

@@ -90,3 +90,22 @@ func TestStatusJSON(t *testing.T) {
 }`
 	diff(t, "JSON", want, string(got))
 }
+
+// TestStatusAfterAnotherNodeRestarts checks that a node doesn't report its own disconnection if the cluster has
+// acknowledged a version on another node since.
+func TestStatusAfterAnotherNodeRestarts(t *testing.T) {
+	m := newStore(t, map[string][]string{"a": nil})
+	clock := newClock()
+	here := NewTracker(TrackerConfig{Store: m, Now: clock})
+	there := NewTracker(TrackerConfig{Store: m, Now: clock})
+	here.Connect(clusterA, response.Peer{}).Close() // at second 2
+	c := there.Connect(clusterA, response.Peer{})
+	c.Sent(virtualServices, "v1", 4)
+	c.Acknowledged(virtualServices, "v1") // at second 5
+	storeAcknowledgments(t, m, there.TakeAcknowledgments())
+
+	diff(t, "status", response.XDSStatus{
+		Connectivity: response.Disconnected, Since: at(5), IsSinceEstimated: true, Connections: []response.ConnectionStatus{},
+		Types: []response.TypeStatus{{Type: virtualServices, Acknowledged: &response.VersionAt{Version: "v1", Revision: 4, At: at(5)}}},
+	}, here.Status(clusterA))
+}

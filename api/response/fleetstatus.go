@@ -117,10 +117,14 @@ type FleetEvent struct {
 
 // FleetCluster is one cluster in a [FleetEvent].
 type FleetCluster struct {
-	Cluster  string            `json:"cluster"` // the cluster, as provider/cluster
-	Sync     Condition         `json:"sync"`
-	Health   Condition         `json:"health"`
-	Since    time.Time         `json:"since,omitzero"` // when the cluster connected or disconnected
+	Cluster string    `json:"cluster"` // the cluster, as provider/cluster
+	Sync    Condition `json:"sync"`
+	Health  Condition `json:"health"`
+	Since   time.Time `json:"since,omitzero"` // when the cluster connected or disconnected
+
+	// Whether `since` is only the time of a disconnected cluster's last stored update, as in the cluster's status.
+	IsSinceEstimated bool `json:"sinceEstimated,omitempty"`
+
 	Region   string            `json:"region,omitempty"`
 	Zone     string            `json:"zone,omitempty"`
 	Labels   map[string]string `json:"labels,omitempty"`

@@ -10,6 +10,9 @@ import (
 type XDSStatus struct {
 	Connectivity Connectivity `json:"connectivity"`
 	Since        time.Time    `json:"since,omitzero"` // omitted if the cluster has never connected
+	// Whether no running node saw the cluster disconnect, as after a restart. `since` is then the time of the cluster's last
+	// stored update, and the cluster may have stayed connected for longer.
+	IsSinceEstimated bool `json:"sinceEstimated,omitempty"`
 	// Whether an agent is connected. If so, the acknowledgments in `types` come from the agent, and `agent` shows the
 	// state of istiod.
 	ViaAgent    bool               `json:"viaAgent,omitempty"`

@@ -15,11 +15,14 @@ import (
 // healthOf evaluates the cluster's facts, given its xDS status.
 func (v *observation) healthOf(cluster intent.Path, xds *response.XDSStatus) *health.Report {
 	report := v.evaluator.Report(cluster, xds.Connectivity == response.Connected && xds.ViaAgent && !xds.AwaitsFacts)
+	if xds.IsSinceEstimated {
+		report = report.WithEstimatedDisconnection()
+	}
 	return report.WithAgents(xds.EstablishedAgents).WithConnection(v.disconnectedAt(cluster, xds), xds.AwaitsFacts)
 }
 
-// disconnectedAt returns when a disconnected cluster was last seen. It is zero for other clusters, including
-// those that are not expected to connect.
+// disconnectedAt returns when a disconnected cluster was last seen, which may be an estimate. It is zero for other
+// clusters, including those that are not expected to connect.
 func (v *observation) disconnectedAt(cluster intent.Path, xds *response.XDSStatus) time.Time {
 	record := v.state.Get(cluster)
 	if xds.Connectivity != response.Disconnected || record == nil || record.IsShutOut() {
@@ -27,9 +30,6 @@ func (v *observation) disconnectedAt(cluster intent.Path, xds *response.XDSStatu
 	}
 	if record.ClusterSpec().Delivery == v1.DeliverBundle && !v.state.HasJoinedAgent(cluster) {
 		return time.Time{}
-	}
-	if reportedAt := v.state.AgentStatus(cluster).At; reportedAt.After(xds.Since) { // a node forgets its connections when it restarts
-		return reportedAt
 	}
 	return xds.Since
 }

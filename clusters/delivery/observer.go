@@ -185,10 +185,18 @@ func (v *observation) xdsStatus(cluster intent.Path) response.XDSStatus {
 		return hasConnected || record == nil || r.At.Before(record.Metadata.CreatedAt)
 	})
 
+	if out.Connectivity == response.Disconnected {
+		if reportedAt := v.state.AgentStatus(cluster).At; reportedAt.After(out.Since) {
+			out.Since = reportedAt
+			out.IsSinceEstimated = true
+		}
+	}
+
 	if hasLeftXDS(v.state, cluster, &out) && v.state.InstallerStatus(cluster).At.After(out.Since) {
 		// Its old streams no longer matter, so it looks like a cluster that has always had only an installer.
 		out.Connectivity = response.NeverSeen
 		out.Since = time.Time{}
+		out.IsSinceEstimated = false
 		out.Types = []response.TypeStatus{}
 	}
 	return out

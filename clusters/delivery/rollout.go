@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
@@ -87,8 +88,8 @@ func stepOf(r *intent.RolloutSpec, cluster intent.Path) waves.Step {
 	return r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(cluster.ClusterName()) })]
 }
 
-// absentSince returns when a cluster went offline, or when it was registered if it has never reported. The result is zero
-// if the cluster is online, or if the hub can't tell.
+// absentSince returns a time by which a cluster had gone offline, or when it was registered if it has never reported. The
+// result is zero if the cluster is online, or if the hub can't tell.
 func (v *observation) absentSince(cluster intent.Path, e *evidence) time.Time {
 	switch {
 	case len(v.silent) > 0:
@@ -96,7 +97,15 @@ func (v *observation) absentSince(cluster intent.Path, e *evidence) time.Time {
 	case e.xds.Connectivity == response.NeverSeen && e.installer == nil:
 		return v.state.Get(cluster).Metadata.CreatedAt
 	}
-	return v.disconnectedAt(cluster, &e.xds)
+
+	since := v.disconnectedAt(cluster, &e.xds)
+	switch {
+	case since.IsZero(), !e.xds.IsSinceEstimated:
+		return since
+	case e.agent != nil: // a connected agent would have reported again
+		return since.Add(clusters.MaxReportAge)
+	}
+	return time.Time{} // an istiod sends nothing while its configuration is unchanged
 }
 
 // RolloutCalls returns the calls that an active rollout seems to have broken, or nil during a rollback. See

@@ -188,3 +188,53 @@ func TestPendingObjectsInRollout(t *testing.T) {
 		expect(t, name, tc.want, r.rolloutState(rollout))
 	}
 }
+
+// TestAbsenceAfterRestart checks that a cluster's last stored update is not mistaken for the time at which it disconnected.
+// The cluster acknowledges its configuration, and its agent reports for the last time an hour later.
+func TestAbsenceAfterRestart(t *testing.T) {
+	type absence struct {
+		Since                 time.Duration // after the acknowledgment
+		IsEstimated, IsAbsent bool
+	}
+	const disconnectedAt = 90 * time.Minute
+	for _, test := range []struct {
+		name, protocol string
+		restarts       bool
+		offline        time.Duration
+		want           absence
+	}{
+		{"an agent that disconnects", clusters.AgentProtocol, false, time.Hour, absence{disconnectedAt, false, true}},
+		{"an agent just after a restart", clusters.AgentProtocol, true, time.Second, absence{time.Hour, true, false}},
+		{"an agent whose report is overdue", clusters.AgentProtocol, true, 2 * time.Hour, absence{time.Hour, true, true}},
+		{"an istiod that disconnects", "sotw", false, time.Hour, absence{disconnectedAt, false, true}},
+		{"an istiod just after a restart", "sotw", true, time.Second, absence{0, true, false}},
+	} {
+		r := newRig(t)
+		start := time.Now().Truncate(time.Second)
+		now := start
+		startNode := func() {
+			r.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: r, Now: r.observer.Now})
+			r.observer.Tracker = r.tracker
+		}
+		r.observer.Now = func() time.Time { return now }
+		startNode()
+
+		connection := r.connect(c0, test.protocol)
+		r.confirmAll(connection, c0)
+		if test.protocol == clusters.AgentProtocol {
+			now = start.Add(time.Hour)
+			r.agentReports(intent.AgentReport{})
+		}
+		now = start.Add(disconnectedAt)
+		connection.Close()
+		if test.restarts {
+			startNode()
+		}
+
+		now = now.Add(test.offline)
+		rollout := r.startRollout()
+		status := r.status()
+		inRollout := r.observer.Rollout(t.Context(), r.State(), r.State().Get(rollout))["edge/c0"]
+		expect(t, test.name, test.want, absence{status.Since.Sub(start), status.IsSinceEstimated, inRollout.IsAbsent})
+	}
+}

@@ -39,7 +39,19 @@ func (r *Report) WithConnection(disconnectedAt time.Time, awaitsFacts bool) *Rep
 	return &out
 }
 
+// WithEstimatedDisconnection returns the report for a cluster with [response.XDSStatus.IsSinceEstimated].
+func (r *Report) WithEstimatedDisconnection() *Report {
+	out := *r
+	out.isEstimated = true
+	return &out
+}
+
+// describeDisconnection says that the cluster is disconnected, and what the hub knows about the time.
 func (r *Report) describeDisconnection() string {
-	return fmt.Sprintf("%s is disconnected from the hub (last seen at %s)",
-		r.cluster.ShortClusterName(), r.disconnectedAt.UTC().Format(time.RFC3339))
+	event := "last seen"
+	if r.isEstimated {
+		event = "last update"
+	}
+	return fmt.Sprintf("%s is disconnected from the hub (%s at %s)",
+		r.cluster.ShortClusterName(), event, r.disconnectedAt.UTC().Format(time.RFC3339))
 }

@@ -22,6 +22,7 @@ type Report struct {
 	clockSkew time.Duration // the agent's clock minus the hub's
 
 	disconnectedAt time.Time // when a disconnected cluster was last seen; zero for other clusters
+	isEstimated    bool      // disconnectedAt is only the time of the cluster's last stored update
 	awaitsFacts    bool      // the agent has reconnected, and facts are from before that
 }
 

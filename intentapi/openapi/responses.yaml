@@ -1158,6 +1158,9 @@ ClusterStatus:
       type: string
       format: date-time
       description: Omitted if the cluster has never connected.
+    sinceEstimated:
+      type: boolean
+      description: Whether no running node saw the cluster disconnect, as after a restart. `since` is then the time of the cluster's last stored update, and the cluster may have stayed connected for longer.
     viaAgent:
       type: boolean
       description: Whether an agent is connected. If so, the acknowledgments in `types` come from the agent, and `agent` shows the state of istiod.
@@ -2109,6 +2112,9 @@ FleetCluster:
       type: string
       format: date-time
       description: When the cluster connected or disconnected.
+    sinceEstimated:
+      type: boolean
+      description: Whether `since` is only the time of a disconnected cluster's last stored update, as in the cluster's status.
     region:
       type: string
     zone:

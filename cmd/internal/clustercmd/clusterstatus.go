@@ -111,7 +111,9 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus, f cli.Format) {
 	cli.WriteRow(w, "CLUSTER", "SYNC", "HEALTH", "HAS REVISION", "NEEDS", "DELIVERY", "MESSAGE")
 	cli.WriteRow(w, intent.FormatClusters(s.Cluster), s.Sync.Label(), s.Health.State, has, s.Revision, s.Delivery,
 		cli.ConditionMessage(s.Sync, s.Health))
-	if s.Connectivity == response.Disconnected && !s.Since.IsZero() {
+	if s.IsSinceEstimated {
+		fmt.Fprintf(w, "\nThe hub doesn't know when the cluster disconnected. Its last update was at %s.\n", cli.FormatTime(s.Since))
+	} else if s.Connectivity == response.Disconnected && !s.Since.IsZero() {
 		fmt.Fprintf(w, "\nThe cluster has been disconnected since %s.\n", cli.FormatTime(s.Since))
 	}
 	if len(s.Connections) > 0 {

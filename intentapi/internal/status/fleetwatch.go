@@ -79,7 +79,8 @@ func newFleetMoment(ctx context.Context, observer *delivery.Observer, st *state.
 	out.hub = observer.VisitFleet(ctx, st, func(o *intent.Object, status *response.ClusterStatus, problems int) {
 		spec := o.ClusterSpec()
 		out.states[status.Cluster] = response.FleetCluster{
-			Cluster: status.Cluster, Sync: status.Sync, Health: status.Health, Problems: problems, Since: status.Since,
+			Cluster: status.Cluster, Sync: status.Sync, Health: status.Health, Problems: problems,
+			Since: status.Since, IsSinceEstimated: status.IsSinceEstimated,
 			Region: spec.Region, Zone: spec.Zone, Labels: o.Metadata.Labels,
 		}
 	})

@@ -86,11 +86,12 @@ function delivery(status, items) {
 function facts(status, cluster) {
   const { spec = {}, metadata } = cluster;
   const connection = status.connections[0];
+  const offlineLabel = status.sinceEstimated ? 'Last update' : 'Disconnected since';
   const pairs = [
     ['Location', [spec.region, spec.zone].filter(Boolean).join(' · ')],
     ['Network', spec.network],
     ['Labels', Object.entries(metadata.labels ?? {}).map((pair) => h('code.tag', pair.join('=')))],
-    [status.connectivity === 'Disconnected' ? 'Disconnected since' : 'Connected', status.since && ago(status.since)],
+    [status.connectivity === 'Disconnected' ? offlineLabel : 'Connected', status.since && ago(status.since)],
     ['Connection', connection?.address && `from ${connection.address}${connection.member ? ` to the node ${connection.member.replace(/:\d+$/, '')}` : ''}`],
     ['Data plane', status.agent?.dataPlane ?? spec.dataPlane],
     ['Istio', status.agent?.istiods.map(({ version }) => version).join(', ') || spec.istio?.version],
@@ -124,9 +125,10 @@ function objectsNote({ pending }, revision) {
 }
 
 /** Says that a cluster is offline. It comes first, because it explains most of the rest of the page. */
-function offlineNotice({ sync, since }) {
+function offlineNotice({ sync, since, sinceEstimated }) {
   if (sync.reason === 'Disconnected') {
-    return warning(h('strong', 'This cluster is offline. '), 'It was last seen ', ago(since), ', and keeps its last configuration until it reconnects.');
+    const event = sinceEstimated ? "The hub doesn't know since when. The cluster sent its last update " : 'It was last seen ';
+    return warning(h('strong', 'This cluster is offline. '), event, ago(since), ', and keeps its last configuration until it reconnects.');
   }
   return sync.reason === 'NeverSeen' && warning(h('strong', 'This cluster has never connected. '), 'Its configuration is waiting for its agent, its istiod or its installer.');
 }

@@ -53,7 +53,10 @@ function countKeys(clusters, keysOf = stateKeys) {
 /** Returns the content of a cluster's Details column. */
 function detail(cluster) {
   const message = [messageOf(cluster), cluster.problems && `${count(cluster.problems, 'problem')} in its intents`].filter(Boolean).join('; ');
-  if (cluster.sync.reason === 'Disconnected') return h('span', { title: message }, 'last seen ', ago(cluster.since), message && ['; ', prose(message, false)]);
+  if (cluster.sync.reason === 'Disconnected') {
+    const event = cluster.sinceEstimated ? 'last update ' : 'last seen ';
+    return h('span', { title: message }, event, ago(cluster.since), message && ['; ', prose(message, false)]);
+  }
   if (message) return h('span', { title: message }, prose(message, false));
   if (cluster.sync.reason === 'NeverSeen') return 'registered, but has never connected';
   return cluster.since && h('span.faint', 'connected ', ago(cluster.since));
