@@ -100,3 +100,61 @@ func TestWhyOnPhone(t *testing.T) {
 	p.see("Hops from shop-1")
 	p.checkAccessibility("a call from several clusters")
 }
+
+// verdict is a script that returns the heading of the Why page's answer.
+const verdict = "document.getElementById('verdict')?.textContent"
+
+// TestWhyWithoutClient checks that the list of callers answers the question in the form, or says that it can't.
+func TestWhyWithoutClient(t *testing.T) {
+	node := startExample(t)
+	fleet := testfile.Read(t, "../../deploy/example/fleet.yaml")
+	node.Run(t, strings.Replace(fleet, "clusters: [shop-2]", "clusters: [shop-1, shop-2]", 1), "apply", "-f", "-")
+	p := newPage(t, browser(t), 1400, 900)
+	const answer = "document.querySelector('.why [aria-live]')?.innerText"
+	for _, request := range []string{"method=DELETE&path=/admin", "method=DELETE", "path=/admin"} {
+		p.open(node.URL() + "/ui/why?service=catalog&" + request)
+		p.expectValue(answer, "Specify a client to ask about a method and a path. To list all callers, clear both fields.")
+	}
+
+	p.open(node.URL() + "/ui/why?service=catalog&port=9090")
+	p.expectValue(answer, "Service shop/prod/catalog has no port 9090: specify 8080")
+	p.open(node.URL() + "/ui/why?service=catalog&cluster=shop-2")
+	p.expectValue("[...document.querySelectorAll('.why tbody tr')].map((row) => row.cells[1].textContent).join()", "shop-2")
+}
+
+// TestWhyAcrossProjects asks, as a client's owner, about a service that only another project may read.
+func TestWhyAcrossProjects(t *testing.T) {
+	h := startTroubledHub(t)
+	h.apply(t, document("Group", "name: prod, project: bank", "namespace: bank, placements: [{apps: [ledger], clusters: [center]}]")+
+		document("Service", "name: ledger, project: bank, group: prod",
+			"labels: {app: ledger}, port: 80, targetPort: any, clients: [{name: catalog, project: shop, group: prod}]"))
+	p := newPage(t, browser(t), 1400, 900)
+	h.signIn(p, "tom", "/ui/why")
+	p.see("Why is a call allowed or refused?")
+	for _, service := range []string{"bank/prod/ledger", "service/bank/prod/ledger", "ledger.bank.mesh.internal"} {
+		p.visit("/ui/why?client=catalog&service=" + service)
+		p.expectValue(verdict, "Allowed shop/prod/catalog on center calls ledger.bank.mesh.internal:80")
+		if _, err := eval[bool](p, "import('/ui/assets/load.js').then(({ whenFilled }) => whenFilled()).then(() => true)"); err != nil {
+			t.Fatal(err)
+		}
+		p.expectValue("document.querySelector('.why [role=alert]')", "null")
+	}
+}
+
+// TestWhyBeforeClustersConnect checks that the answer leads with the result of the intents, and doesn't show it as good.
+func TestWhyBeforeClustersConnect(t *testing.T) {
+	node := meshwright.Start(t)
+	node.Run(t, "", "apply", "-f", "../../deploy/example/fleet.yaml")
+	p := newPage(t, browser(t), 1400, 900)
+	const call = " by the intents shop/prod/frontend on shop-2 calls "
+	for request, want := range map[string]string{
+		"method=POST&path=/items": "Refused" + call + "POST catalog.shop.mesh.internal:8080/items",
+		"method=GET&path=/items":  "Allowed" + call + "GET catalog.shop.mesh.internal:8080/items",
+		"":                        "Some requests" + call + "catalog.shop.mesh.internal:8080",
+	} {
+		p.open(node.URL() + "/ui/why?client=frontend&service=catalog&" + request)
+		p.expectValue(verdict, want)
+		p.see("The real call may behave differently: ")
+		p.expectValue("document.querySelector('#verdict .badge').className", "badge Pending")
+	}
+}

@@ -19,8 +19,8 @@ export function outcomeBadge({ verdict, cause }) {
 /** Returns the URL of the Why page for a question. */
 export const whyURL = (question) => `/ui/why?${toQuery(question)}`;
 
-/** Reads the callers of the service with a qualified name. */
-export const readCallers = (service, signal) => get(`/v2/callers?${toQuery({ service })}`, signal);
+/** Reads the callers of the service with a qualified name. The filters are { cluster, port }, and are optional. */
+export const readCallers = (service, signal, filters) => get(`/v2/callers?${toQuery({ service, ...filters })}`, signal);
 
 function callerRow(row, { service, host, method, path, clusterGroups = [] }) {
   const { client, port, message, pending } = row;

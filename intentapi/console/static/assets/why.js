@@ -4,9 +4,9 @@ import { get, notFound, Problem } from './api.js';
 import { badge } from './badge.js';
 import { callersPanel, outcomeBadge, readCallers, whyURL } from './callers.js';
 import { clusterLink, qualifiedName, shortName } from './clusternames.js';
-import { count, fill, fullSentence, h, panel, prose, sentence, table } from './dom.js';
+import { count, fill, fullSentence, h, icon, panel, prose, sentence, table } from './dom.js';
 import { fleet, healthKey } from './fleetstate.js';
-import { intentLink, nameOf } from './intents.js';
+import { intentLink, nameOf, pathOf } from './intents.js';
 import { cache, follow } from './load.js';
 import { warning } from './notice.js';
 import { readServiceRows } from './table.js';
@@ -22,6 +22,7 @@ async function findService(text, signal) {
   if (isQualifiedName(text)) return text;
   const found = (await readServiceNames(signal)).filter((service) => [`/${text}`, `~${text}`].some((suffix) => `/${fullName(service)}`.endsWith(suffix)));
   if (found.length > 1) throw new Problem(409, { detail: `several services have this name: specify one of ${found.join(', ')}` });
+  if (!found.length && pathOf(`service/${text}`)) return `service/${text}`; // a client may ask about a service that it can't list
   if (!found.length && !/[.:]/.test(text)) throw notFound(`service "${text}"`);
   return found[0] ?? text;
 }
@@ -69,11 +70,22 @@ function describeAcknowledgment({ cluster, revision, receivedRevision, current, 
   return h('li', clusterLink(cluster), message ? `: ${message}.` : ` ${text}.`, ' ', badge(healthKey(health)));
 }
 
+/** Reports whether the intents are the only evidence about a call, because a cluster has acknowledged nothing. */
+const isUnverified = ({ cause, pending }) => cause === 'NotAcknowledged' && Boolean(pending);
+
+/** Returns a badge for what the intents would do. It has the look of an unknown verdict, because the real call may differ. */
+const intendedBadge = (outcome) => h('span.badge.Pending', icon('question'), `${outcomeBadge(outcome).textContent} by the intents`);
+
+/** Shows the answer. Like `meshwright why`, it leads with the result of the intents if there is no other evidence. */
 function verdictSection(e) {
+  const outcome = isUnverified(e) ? e.pending : e;
+  const namesCluster = !e.callers || isUnverified(e); // the intents may treat the other clusters differently
   const call = [e.method, `${e.host}${e.port ? `:${e.port}` : ''}${e.path ?? ''}`].filter(Boolean).join(' ');
   return h('section.panel', { 'aria-labelledby': 'verdict' },
-    h('h2', { id: 'verdict' }, outcomeBadge(e), ` ${e.client}${e.callers ? '' : ` on ${shortName(e.cluster ?? '')}`} calls ${call}`),
-    h('p', fullSentence(e.message)), decider(e), e.fix && h('p', h('b', 'Fix: '), prose(e.fix)),
+    h('h2', { id: 'verdict' }, isUnverified(e) ? intendedBadge(outcome) : outcomeBadge(outcome),
+      ` ${e.client}${namesCluster ? ` on ${shortName(e.cluster ?? '')}` : ''} calls ${call}`),
+    h('p', fullSentence(outcome.message)), decider(outcome), outcome.fix && h('p', h('b', 'Fix: '), prose(outcome.fix)),
+    isUnverified(e) && warning(prose(`The real call may behave differently: ${e.message}. ${e.fix ?? ''}`)),
     [...e.factNotes ?? [], ...e.notes ?? []].map((note) => warning(fullSentence(note))));
 }
 
@@ -89,7 +101,8 @@ function explanationPanels(e) {
     e.callers && callersPanel({ ...e, notes: [] }, 'Calling clusters'),
     e.destinations.length > 0 && panel(e.callers ? `Hops from ${shortName(e.cluster)}` : 'Hops', e.destinations.map((to) => [h('h3', describeDestination(to)), hopTable(describeDestination(to), to.hops)]),
       e.omitted > 0 && h('p.faint', `The call may reach ${count(e.omitted, 'other cluster')}.`)),
-    e.pending && panel('After the pending changes', h('p', outcomeBadge(e.pending), ' ', fullSentence(e.pending.message)),
+    e.pending && !isUnverified(e) && panel('After the pending changes',
+      h('p', outcomeBadge(e.pending), ' ', fullSentence(e.pending.message)),
       e.pending.hops?.length > 0 && hopTable('Hops that change', e.pending.hops)),
     e.document && suggestionPanel(e.document),
     e.clusters.length > 0 && panel('Acknowledged configuration', h('ul', e.clusters.map(describeAcknowledgment))),
@@ -106,22 +119,32 @@ export function render(view) {
 
   const once = cache();
   const readService = (reading) => once('service', () => findService(question.service, reading));
-  const readCallersOfService = async (reading) => {
+  const cluster = question.cluster && qualifiedName(question.cluster);
+  const readCallersOfService = async (reading, filters) => {
     const service = await readService(reading);
-    return isQualifiedName(service) ? readCallers(service, reading) : null;
+    return isQualifiedName(service) ? readCallers(service, reading, filters) : null;
   };
+  if (!question.client && (question.method || question.path)) {
+    fill(answer, warning('Specify a client to ask about a method and a path. To list all callers, clear both fields.'));
+    return;
+  }
   if (!question.client) {
-    follow(answer, signal, readCallersOfService, (found) => (found ? callersPanel(found) : h('p.notice', 'Specify the client that calls this host.')));
+    const read = (reading) => readCallersOfService(reading, { cluster, port: question.port });
+    follow(answer, signal, read, (found) => (found ? callersPanel(found) : h('p.notice', 'Specify the client that calls this host.')));
     return;
   }
 
+  // The client of another project's service may ask about its own call, but may not list the other callers.
+  const readOtherCallers = (reading) => readCallersOfService(reading)
+    .catch((error) => (error.status === 404 ? null : Promise.reject(error)));
   let hasAnswer = false;
   const readExplanation = async (reading) => {
-    const asked = { ...question, service: await readService(reading), cluster: question.cluster && qualifiedName(question.cluster) };
+    const asked = { ...question, service: await readService(reading), cluster };
     return get(whyURL(asked).replace('/ui/', '/v2/'), reading);
   };
   follow(answer, signal, readExplanation, (e) => {
-    if (!hasAnswer) follow(callers, signal, readCallersOfService, (found) => found && callersPanel(found)); // a wrong question needs only one error
+    // A wrong question needs only one error.
+    if (!hasAnswer) follow(callers, signal, readOtherCallers, (found) => found && callersPanel(found));
     hasAnswer = true;
     return [verdictSection(e), explanationPanels(e)];
   });
