@@ -48,6 +48,8 @@ type Outcome struct {
 	// The path of the intent, IstioResource or cluster that determines the verdict, if the caller may read it.
 	DecidedBy intent.Path `json:"decidedBy,omitempty"`
 	Fix       string      `json:"fix,omitempty"` // a suggested command or edit, in complete sentences
+	// The time at which the deciding client's access will end, if the caller may read that client.
+	Until intent.Until `json:"until,omitempty"`
 }
 
 // IsPassable reports whether the call is allowed, or whether nothing but its method and path can refuse it.

@@ -132,7 +132,7 @@ func newBox(n *response.TrafficNode) box {
 // add appends a call's service and rules to the label. A rule that applies on several clusters is listed once.
 func (a *arrow) add(c *response.Call, from, to box) {
 	service := describeService(c, from, to)
-	var rules []string
+	var ends, rules []string
 	var works, fails, isUncertain bool
 	isEvaluated := true
 	for _, w := range c.Ways {
@@ -141,6 +141,9 @@ func (a *arrow) add(c *response.Call, from, to box) {
 			works = works || o.IsPassable()
 			fails = fails || o.Verdict == response.VerdictRefused
 			isUncertain = isUncertain || (o.Verdict == response.VerdictUnknown && !o.IsPassable())
+			if end := "until " + string(o.Until); o.Until != "" && !slices.Contains(ends, end) {
+				ends = append(ends, end)
+			}
 		}
 		for _, access := range w.Access {
 			for _, text := range wording.DescribeRules(&access) {
@@ -157,7 +160,7 @@ func (a *arrow) add(c *response.Call, from, to box) {
 		}
 	}
 
-	lines := []string{service}
+	lines := append([]string{service}, ends...) // a long label loses its last lines
 	for _, rule := range rules {
 		lines = append(lines, abbrev.Width(rule, maxRuleWidth))
 	}

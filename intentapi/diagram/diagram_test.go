@@ -50,7 +50,10 @@ func TestDiagrams(t *testing.T) {
 func TestOutcomes(t *testing.T) {
 	works := response.Outcome{Verdict: response.VerdictUnknown, Cause: response.CauseDependsOnRequest}
 	fails, doubtful := response.Outcome{Verdict: response.VerdictRefused}, response.Outcome{Verdict: response.VerdictUnknown}
+	ends := response.Outcome{Verdict: response.VerdictAllowed, Until: "2099-03-01T18:00:00Z"}
 	for want, outcomes := range map[string][]response.ClusterOutcome{
+		`"stock:80\nuntil 2099-03-01T18:00:00Z"`: {{Outcome: ends}, {Outcome: ends}},
+
 		`"stock:80"`: {{Outcome: works}},
 		`"stock:80 refused", style=dashed, color=red`:               {{Outcome: fails}},
 		`"stock:80 partly refused", style=dotted, color=darkorange`: {{Outcome: fails}, {Outcome: works}},

@@ -708,6 +708,9 @@ CallerAccess:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    until:
+      type: string
+      description: The time at which the deciding client's access will end, if the caller may read that client.
     pending:
       $ref: '#/components/schemas/Outcome'
       description: The outcome after the pending changes, if it differs.
@@ -750,6 +753,9 @@ CallerPeriod:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    until:
+      type: string
+      description: The time at which the deciding client's access will end, if the caller may read that client.
     gained:
       $ref: '#/components/schemas/Moment'
       description: When the access began; omitted if it existed at `from`.
@@ -1131,6 +1137,9 @@ ClusterOutcome:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    until:
+      type: string
+      description: The time at which the deciding client's access will end, if the caller may read that client.
   additionalProperties: false
   type: object
   required:
@@ -1394,6 +1403,9 @@ DeclaredCall:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    until:
+      type: string
+      description: The time at which the deciding client's access will end, if the caller may read that client.
     pending:
       $ref: '#/components/schemas/Outcome'
       description: The outcome after the pending changes, if it differs.
@@ -1754,6 +1766,9 @@ Explanation:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    until:
+      type: string
+      description: The time at which the deciding client's access will end, if the caller may read that client.
     callers:
       items:
         $ref: '#/components/schemas/CallerAccess'
@@ -2500,6 +2515,9 @@ Hop:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    until:
+      type: string
+      description: The time at which the deciding client's access will end, if the caller may read that client.
     probe:
       $ref: '#/components/schemas/Probe'
       description: An agent's attempt to use the hop. A success proves neither that a policy allows the call nor that the app responds.
@@ -3073,6 +3091,9 @@ Outcome:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    until:
+      type: string
+      description: The time at which the deciding client's access will end, if the caller may read that client.
   additionalProperties: false
   type: object
   required:
@@ -3155,6 +3176,9 @@ PendingCall:
     fix:
       type: string
       description: A suggested command or edit, in complete sentences.
+    until:
+      type: string
+      description: The time at which the deciding client's access will end, if the caller may read that client.
     hops:
       items:
         $ref: '#/components/schemas/Hop'

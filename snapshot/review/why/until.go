@@ -24,6 +24,7 @@ func (a *arrival) withEnd(o response.Outcome) response.Outcome {
 	client := a.server.State.Get(clientAbove(o.DecidedBy))
 	if o.Verdict != response.VerdictRefused && wording.UntilOf(client) != "" && a.canRead(client.Path) {
 		o.Message += "; the client's access ends at " + string(wording.UntilOf(client))
+		o.Until = wording.UntilOf(client)
 	}
 	return o
 }

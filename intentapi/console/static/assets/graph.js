@@ -74,6 +74,15 @@ function appList({ nodes, calls, clusterGroups }) {
     h('dl', sortedGroups(apps, ({ group }) => projectOf(group)).map(([project, own]) => [h('dt', project), h('dd', appLinks(own))])))));
 }
 
+/** Explains an outcome. A refused call has no summary, which says what the configuration would allow. */
+function callDetails({ summary, problems = [] }, { verdict, cause, message, until }) {
+  const isPassable = verdict === 'allowed' || cause === 'DependsOnRequest';
+  return [
+    isPassable ? until && h('p', `The access ends at ${until}.`) : h('p', fullSentence(message)),
+    h('span.faint', [...verdict === 'refused' ? [] : summary, ...problems].join(', ')),
+  ];
+}
+
 /** Returns a table with one row for each call, or several rows if the call differs between clusters. */
 function callTable({ nodes, calls, clusterGroups }) {
   const names = distinctNames(nodes, ({ group }) => describePath(group).fullName);
@@ -81,8 +90,7 @@ function callTable({ nodes, calls, clusterGroups }) {
     h('th', { scope: 'row' }, `${names.get(call.from)} → `, h('a', { href: serviceURL(call.intent) }, `${call.host}:${call.port}`)),
     h('td', outcome.clusters.map((name) => describeCluster(name, clusterGroups)).join(', '), call.identity && h('div.hint', `as ${call.identity}`)),
     h('td', outcomeBadge(outcome)),
-    h('td.words', outcome.verdict !== 'allowed' && outcome.cause !== 'DependsOnRequest' && h('p', fullSentence(outcome.message)),
-      h('span.faint', [...way.summary, ...(way.problems ?? [])].join(', '))))))));
+    h('td.words', callDetails(way, outcome)))))));
 }
 
 /** Returns a cluster group whose members are rendered only when it is expanded, because there may be thousands. */
