@@ -125,3 +125,29 @@ func TestQualifiedNames(t *testing.T) {
 	p.see("1 call between")
 	p.see("till → stock.test.mesh.internal:80")
 }
+
+// TestUsersTextStaysText checks that the console doesn't interpret a description, an annotation, a path or a quoted value.
+func TestUsersTextStaysText(t *testing.T) {
+	node := startExample(t)
+	p := newPage(t, browser(t), 1400, 900)
+	for _, metadata := range []string{`description: "was in meshwright.io/set: old"`, `annotations: {note: "meshwright.io/set: old"}`} {
+		node.Run(t, strings.Replace(catalogDoc(8080), "group: prod", "group: prod, "+metadata, 1), "apply", "-f", "-")
+		p.open(node.URL() + catalogPage)
+		p.expectValue("document.querySelector('.document + .hint')?.textContent",
+			"To change this document, save it to a file, edit it, and run meshwright apply -f FILE.")
+	}
+
+	node.Run(t, strings.Replace(catalogDoc(8080), "GET /items, GET /items/*", "'GET /a`b`c'", 1), "apply", "--confirm", "-f", "-")
+	p.expectValue("[...document.querySelectorAll('td.words')].at(-1)?.textContent", "GET /a`b`c is allowed.")
+
+	for message, want := range map[string]string{
+		"/a`b and /c`d: run `meshwright status`.": "/a`b and /c`d: run <code>meshwright status</code>.",
+		"run `meshwright why a b GET /`c``, or":   "run <code>meshwright why a b GET /`c`</code>, or",
+		"\"a `b` c\" is invalid (`until`)":        "\"a `b` c\" is invalid (<code>until</code>)",
+	} {
+		got, err := eval[string](p, "import('/ui/assets/dom.js').then(({ h, prose }) => h('p', prose("+js(message)+", false)).innerHTML)")
+		if err != nil || got != want {
+			t.Errorf("the message %q is shown as %q, want %q (error: %v)", message, got, want, err)
+		}
+	}
+}

@@ -65,9 +65,12 @@ export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 const firstWords = 'the|this|these|that|there|an?|no|not|none|its?|by|on|some|only|several|all|calls|mutual|client|service|external|route|rule|cluster|group|rollout|istiod|changed|apply';
 const startsWithWord = new RegExp(`^(${firstWords}) (?!(is|has|may|does|can|calls|runs|on|and) )|^(it|there) `);
 
+// The hub puts backticks around whole words. Backticks within a word, such as a path, or within quotes belong to a user's text.
+const quotedOrCode = /("(?:[^"\\]|\\.)*")|(?<=^|\s\(?)`(.+?)`(?=[.,:;?)]*(?:\s|$))/;
+
 /** Returns the nodes for a message from the hub, with its `code` formatted. The message starts a sentence, unless isStart is false. */
 export const prose = (message, isStart = true) => (isStart ? message.replace(startsWithWord, sentence) : message)
-  .split(/`([^`]+)`/).map((part, i) => (i % 2 ? h('code', part) : part));
+  .split(quotedOrCode).map((part, i) => (part && i % 3 === 2 ? h('code', part) : part));
 
 /** Is like prose, and ends the sentence. */
 export const fullSentence = (message) => prose(message.replace(/[^.?]$/, '$&.'));

@@ -46,7 +46,7 @@ export function render({ main, query, signal }) {
 
   follow(head, signal, (reading) => readRow(path, reading), (row) => [h('p.summary', stateOf(row), ' ', healthOf(row), ' ', row.cells.Description), facts(row),
     h('p.links', h('a', { href: whyURL({ service }) }, 'Explain a call'))]);
-  follow(text, signal, (reading) => readDocument(path, reading), (yaml) => yaml && documentPanel(yaml));
+  follow(text, signal, (reading) => readDocument(path, reading), (found) => found && documentPanel(found));
   follow(calls, signal, (reading) => readCallers(service, reading), callersPanel);
   follow(delivery, signal, (reading) => get(`${path}/status`, reading), // a deleted service may still be in effect
     (status) => [warningList(status.warnings.map(({ message }) => message)), deliveryPanel(status), objectsPanel(status, signal)]);

@@ -31,9 +31,17 @@ export async function readRow(path, signal) {
   return row;
 }
 
-/** Returns an object's YAML document, or "" if the object doesn't exist. */
-export const readDocument = (path, signal) => request(path, { signal, headers: { Accept: 'application/yaml' } })
-  .then(({ body }) => body, (error) => (error.status === 404 ? '' : Promise.reject(error)));
+/** Returns an object's YAML document and the name of its apply set, or null if the object doesn't exist. */
+export async function readDocument(path, signal) {
+  try {
+    const headers = { Accept: 'application/yaml' };
+    const [{ body: yaml }, { metadata }] = await Promise.all([request(path, { signal, headers }), get(path, signal)]);
+    return { yaml, set: metadata.labels?.['meshwright.io/set'] };
+  } catch (error) {
+    if (error.status === 404) return null;
+    throw error;
+  }
+}
 
 /** Shows the state that all clusters have. If they differ, it leads with the number in the good state, and counts the others. */
 function tallyOf(tally, good, keyOf) {
@@ -52,11 +60,10 @@ export const stateOf = ({ sync, cells }) => (sync ? tallyOf(sync, 'InSync', (sta
 export const healthOf = ({ health }) => health && tallyOf(health, 'Healthy', (state) => healthKey({ state }));
 
 /** Says how to change a document. The next apply of its set would undo any other change. */
-function changeHint(yaml) {
-  const set = yaml.slice(0, yaml.search(/^spec:/m)).match(/meshwright\.io\/set: "?([\w.-]+)/)?.[1];
+function changeHint(set) {
   if (!set) return ['To change this document, save it to a file, edit it, and run ', h('code', 'meshwright apply -f FILE'), '.'];
   return ['This document belongs to the apply set ', h('b', set), ". To change it, edit the set's files, and apply them as usual."];
 }
 
 /** Shows an object's YAML document. */
-export const documentPanel = (yaml) => panel('Document', h('pre.document', { tabindex: 0 }, yaml), h('p.hint', changeHint(yaml)));
+export const documentPanel = ({ yaml, set }) => panel('Document', h('pre.document', { tabindex: 0 }, yaml), h('p.hint', changeHint(set)));
