@@ -1,6 +1,7 @@
 package console
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -35,4 +36,27 @@ func TestLastSeenAfterRestart(t *testing.T) {
 	}
 	p.visit("/ui/why?client=frontend&service=catalog")
 	p.see("shop-1 is disconnected from the hub (last update at ")
+}
+
+// TestLongNames checks that long names of clusters, regions and objects stay within their rows, and can be read in full.
+func TestLongNames(t *testing.T) {
+	node := startExample(t)
+	const prefix = "gke-acme-prod-europe-west4-"
+	for _, name := range []string{"checkout", "checkout-canary"} {
+		const spec = "region: northamerica-northeast1, zone: montreal-datacenter-b"
+		node.Run(t, document("Cluster", "name: "+prefix+name, spec), "apply", "-f", "-")
+	}
+	const cutOff = `[...document.querySelectorAll('.rows .name, .objects .name')]
+		.filter((e) => e.scrollWidth > e.clientWidth || e.scrollHeight > e.clientHeight).map((e) => e.textContent).join()`
+	b := browser(t)
+	for _, width := range []int64{1360, 1100, 820, 360} {
+		p := newPage(t, b, width, 860)
+		p.open(node.URL())
+		p.see(prefix + "checkout-canary")
+		p.checkLayout(fmt.Sprint("the fleet at ", width))
+		p.expectValue(cutOff, "")
+		p.click("shop-1")
+		p.see("AuthorizationPolicy")
+		p.expectValue(cutOff, "")
+	}
 }

@@ -13,6 +13,7 @@ import { runningRollouts } from './rollout.js';
 import { searcher, storeFilters } from './search.js';
 import { VirtualTable } from './virtualtable.js';
 
+const widthPerCharacter = 5.5; // in pixels, of a column in which a name fits on two lines
 const healthStates = ['Degraded', 'Progressing', 'HealthUnknown', 'Healthy'];
 const syncStates = stateNames.filter((name) => !healthStates.includes(name));
 
@@ -64,11 +65,12 @@ function detail(cluster) {
 
 function row(cluster) {
   const { region, zone } = cluster;
+  const location = [!zone?.startsWith(region) && region, zone].filter(Boolean).join(' · ');
   return [
-    h('span.name', { role: 'cell' }, clusterLink(cluster.cluster)),
+    h('span.name', { role: 'cell', title: cluster.cluster }, clusterLink(cluster.cluster)),
     h('span.sync', { role: 'cell', title: cluster.sync.reason }, badge(cluster.sync.state)),
     h('span.health', { role: 'cell', title: cluster.health.message }, badge(healthKey(cluster.health), cluster.health.state)),
-    h('span.where', { role: 'cell' }, [!zone?.startsWith(region) && region, zone].filter(Boolean).join(' · ')),
+    h('span.where', { role: 'cell', title: location }, location),
     h('span.detail', { role: 'cell' }, detail(cluster)),
   ];
 }
@@ -166,6 +168,8 @@ export function render({ main, query, signal }) {
       && (!chosen.group || groupOf(cluster, chosen.by) === chosen.group)), chosen.text);
     matching.sort((a, b) => urgencyOf(a) - urgencyOf(b) || rankOf(a) - rankOf(b) || (b.problems ?? 0) - (a.problems ?? 0) || compareNames(a.cluster, b.cluster));
     shown.textContent = matching.length === all.length ? '' : `${count(matching.length, 'cluster')} shown`;
+    const longestName = all.reduce((longest, { cluster }) => Math.max(longest, cluster.length), 0);
+    list.element.style.setProperty('--name-width', `${longestName * widthPerCharacter}px`);
     list.show(matching);
   };
   list.listen(signal);
