@@ -2,6 +2,8 @@ package console
 
 import (
 	"encoding/json"
+	"net/http"
+	"path"
 	"regexp"
 	"strings"
 	"testing"
@@ -142,4 +144,30 @@ func TestJoinActionsRunOnce(t *testing.T) {
 
 	p.click("Activity")
 	p.see("Denied an agent for the cluster kiosk-2")
+}
+
+// TestOutdatedActions checks that an outcome disappears when someone undoes the action, and a question when the user goes back.
+func TestOutdatedActions(t *testing.T) {
+	node := startExample(t)
+	name := path.Base(node.StartRollout(t, http.MethodPost, "/v2/apply", catalogDoc(8081), `{"waves":[{"percent":100}],"soak":"5m"}`))
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL())
+	p.click("Rollout " + name)
+	const outcome = "document.querySelector('.result').textContent"
+
+	p.click("Pause")
+	p.expectValue(outcome, "Paused the rollout.")
+	node.Run(t, "", "rollout", "resume", name)
+	p.expectValue(outcome, "")
+
+	node.Run(t, "", "rollout", "pause", name)
+	p.click("Resume")
+	p.expectValue(outcome, "Resumed the rollout.")
+	node.Run(t, "", "rollout", "pause", name)
+	p.expectValue(outcome, "")
+
+	p.click("Abort and roll back")
+	p.see("Abort rollout " + name + "?")
+	p.do("the page", "document.body", "history.back()")
+	p.expectValue("[location.pathname, document.querySelectorAll('.question-dialog').length]", "/ui/,0")
 }

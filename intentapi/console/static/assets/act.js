@@ -67,6 +67,11 @@ export function ask({ title, effects, verb }) {
   });
 }
 
+/** Cancels the open question, which belongs to a page that the user no longer sees. */
+export function cancelQuestion() {
+  document.querySelector('.question-dialog')?.close();
+}
+
 /** Sends the request of an action, and returns the body and the hub's warnings. */
 export async function post(path, { body: sent, headers: own, method = 'POST' } = {}) {
   const { body, headers } = await request(path, { method, headers: { ...own, ...sent && { 'Content-Type': 'application/json' } }, body: JSON.stringify(sent) });

@@ -1,6 +1,7 @@
 // Routes each URL to its page, and renders the header that all pages share. All pages are loaded at the start, because a
 // browser doesn't retry a module that failed to load during an outage.
 
+import { cancelQuestion } from './act.js';
 import * as activity from './activity.js';
 import { get, Problem } from './api.js';
 import * as applySets from './applysets.js';
@@ -52,6 +53,7 @@ function showNavigation() {
 /** Shows the page for the current URL. */
 async function show() {
   leaving.abort();
+  cancelQuestion();
   leaving = new AbortController();
   const { signal } = leaving;
   const [first, ...rest] = location.pathname.slice('/ui/'.length).split('/').map(decodeURIComponent);
@@ -119,7 +121,7 @@ function stop() {
   forgetFleet();
   fill(main);
   fill(document.getElementById('caller'));
-  for (const dialog of document.querySelectorAll('.question-dialog')) dialog.close();
+  cancelQuestion();
 }
 
 let hadOutage = false;

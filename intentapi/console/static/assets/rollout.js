@@ -114,19 +114,25 @@ const statusView = (r) => [
   r.blocksRepetition && warning('The hub refuses the same change until you run ', forgetCommand(r.name), '.'),
 ];
 
-/** The actions, in the order of their buttons. */
+/** The actions, in the order of their buttons. An action's outcome is removed in the phases of outdatedIn. */
 const controls = {
-  pause: { label: 'Pause', goal: 'pause the rollout', outcome: 'Paused the rollout.' },
-  resume: { label: 'Resume', goal: 'resume the rollout', outcome: 'Resumed the rollout.' },
+  pause: {
+    label: 'Pause', goal: 'pause the rollout', outcome: 'Paused the rollout.',
+    outdatedIn: Object.keys(phases).filter((phase) => phase !== 'Paused'),
+  },
+  resume: {
+    label: 'Resume', goal: 'resume the rollout', outcome: 'Resumed the rollout.',
+    outdatedIn: ['Paused', 'RollingBack', 'RolledBack', 'Superseded'],
+  },
   promote: {
-    label: 'Skip this wait', goal: 'skip the wait', outcome: 'Skipped the wait.',
+    label: 'Skip this wait', goal: 'skip the wait', outcome: 'Skipped the wait.', outdatedIn: ['Paused', 'RolledBack', 'Superseded'],
     questionOf: ({ message }) => ({
       title: 'Skip this wait?', verb: 'Skip the wait',
       effects: [message && ['Now: ', prose(message, false), '.'], 'The rollout goes on to its next step at once, without the checks that it is waiting for.'].filter(Boolean),
     }),
   },
   abort: {
-    label: 'Abort and roll back', goal: 'abort the rollout', outcome: 'Aborted the rollout.',
+    label: 'Abort and roll back', goal: 'abort the rollout', outcome: 'Aborted the rollout.', outdatedIn: [],
     questionOf: ({ name }) => ({
       title: `Abort rollout ${name}?`, verb: 'Abort the rollout',
       effects: [
@@ -142,7 +148,8 @@ function buttonsView({ path, rollout, etag, roles }) {
   if (!rollout.changes.every((change) => canEdit(roles, projectOf(change.path)))) return null;
   return h('div.actions', Object.entries(controls).map(([action, { label, goal, outcome, questionOf }]) => {
     // If-Match ensures that the user skips only the wait that the question names.
-    const run = async () => done(outcome, await post(`${path}/${action}`, { headers: action === 'promote' ? { 'If-Match': etag } : {} }));
+    const headers = action === 'promote' ? { 'If-Match': etag } : {};
+    const run = async () => h('div', { 'data-outcome': action }, done(outcome, await post(`${path}/${action}`, { headers })));
     const isAvailable = phases[rollout.phase].actions.includes(action);
     return actionButton(action === 'abort' ? 'button.danger' : 'button', label, { goal, run, question: questionOf?.(rollout) }, isAvailable);
   }));
@@ -191,6 +198,8 @@ export function render({ main, rest: [name], signal }) {
   follow(progress, signal, read, (value) => {
     const { rollout } = value;
     hasButtons ||= isActive(rollout);
+    const outcome = progress.querySelector('[data-outcome]');
+    if (outcome && controls[outcome.dataset.outcome].outdatedIn.includes(rollout.phase)) outcome.remove();
     return [
       hasButtons && buttonsView(value), resultArea(), h('header.page-head', { 'aria-live': 'polite' }, statusView(rollout)),
       h('div.columns', h('div', panel('Waves', stepList(rollout), failedCallList(rollout))),
