@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -59,4 +60,24 @@ func TestLongNames(t *testing.T) {
 		p.see("AuthorizationPolicy")
 		p.expectValue(cutOff, "")
 	}
+}
+
+// TestClusterBehind checks that the lists of the fleet and of a rollout say why a connected cluster is pending.
+func TestClusterBehind(t *testing.T) {
+	node := meshwright.Start(t)
+	node.Run(t, "", "apply", "-f", "../../deploy/example/fleet.yaml")
+	connectCluster(t, node.XDSAddr(1), "shop-2.edge.example")
+	slow := &meshwright.XDSClient{Authority: "shop-1.edge.example", Addrs: []string{node.XDSAddr(1)}}
+	slow.Connect(t)
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL())
+	p.see("All 2 clusters are in sync")
+
+	slow.IsStuck.Store(true)
+	changed := strings.Replace(catalogDoc(8080), "GET /items,", "GET /items, GET /offers,", 1)
+	node.StartRollout(t, http.MethodPost, "/v2/apply", changed, `{"waves":[{"percent":100}],"soak":"5m"}`)
+	p.expectValue(fleetDetails, "the cluster has not acknowledged the latest changes|connected")
+	p.click("Rollout ")
+	p.expectValue("[...document.querySelectorAll('.steps .reason')].map((e) => e.textContent).join('|')",
+		"shop-1: the cluster has not acknowledged its AuthorizationPolicy objects")
 }

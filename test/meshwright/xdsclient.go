@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -26,6 +27,8 @@ type XDSClient struct {
 	Addrs     []string // node addresses, which are tried in turn
 	// ReservedPort makes the XDSClient reject any response that contains a service with this port.
 	ReservedPort uint32
+	// IsStuck makes the XDSClient stay connected without answering responses.
+	IsStuck atomic.Bool
 
 	// Disconnect closes the connection. It is set by Connect.
 	Disconnect func()
@@ -72,7 +75,7 @@ func (c *XDSClient) receive(ctx context.Context, addr string) error {
 	}
 	for err == nil {
 		var response *discovery.DiscoveryResponse
-		if response, err = stream.Recv(); err == nil {
+		if response, err = stream.Recv(); err == nil && !c.IsStuck.Load() {
 			err = stream.Send(c.answer(response))
 		}
 	}

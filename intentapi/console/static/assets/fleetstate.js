@@ -55,8 +55,12 @@ export const stateKeys = ({ sync, health }) => [sync.state, healthKey(health)];
 /** Returns the index in `states` of the worse of the two conditions. */
 export const rankOf = (conditions) => Math.min(...stateKeys(conditions).map((key) => stateNames.indexOf(key)));
 
+/** Returns why a cluster is not in sync. The hub sends no message for an ordinary delay. */
+const syncMessage = ({ reason, message }) => message || (reason === 'Behind' && 'the cluster has not acknowledged the latest changes');
+
 /** Joins the sync and health messages. The message for unknown health is omitted, because every cluster without an agent has it. */
-export const messageOf = ({ sync, health }) => [sync.message, health.state !== 'Unknown' && health.message].filter(Boolean).join('; ');
+export const messageOf = ({ sync, health }) => [syncMessage(sync), health.state !== 'Unknown' && health.message]
+  .filter(Boolean).join('; ');
 
 /** The last known state of the fleet. */
 export const fleet = {

@@ -3,7 +3,7 @@
 import { actionButton, done, post, resultArea } from './act.js';
 import { actionsOf, describeActions } from './actions.js';
 import { get, request, toQuery } from './api.js';
-import { clusterGroup, clusterLink, clusterURL, shortName } from './clusternames.js';
+import { clusterGroup, clusterLink, clusterURL, describeCluster, shortName } from './clusternames.js';
 import { ago, authored, compareNames, count, fill, h, icon, panel, prose } from './dom.js';
 import { healthKey, messageOf, rankOf, stateNames, states } from './fleetstate.js';
 import { intentLink, projectOf } from './intents.js';
@@ -45,10 +45,13 @@ function stepItem(step, i, clusters, groups) {
     if (group) return h('li', { 'data-key': name }, clusterGroup(group, h(`span.badge.${state}`, { title: message }, icon(sign), label ? `${group.description}: ${label.toLowerCase()}` : group.description)));
     return h('li', { 'data-key': name }, h(`a.badge.${state}`, { href: clusterURL(name), title: message, 'aria-label': label && `${shortName(name)}, ${label.toLowerCase()}` }, icon(sign), shortName(name)));
   };
+  const listed = names.slice(0, maxListed);
+  const reasons = [...Map.groupBy(listed, (name) => clusters[name] && messageOf(clusters[name]))].filter(([message]) => message)
+    .map(([message, all]) => h('p.hint.reason', all.map((name) => describeCluster(name, groups)).join(', '), ': ', prose(message, false)));
   return h(`li.${color}`, { 'data-key': i },
     h('p', h('b', `Wave ${step.wave}`), h('span.faint', ` · ${[step.wave !== i + 1 && `step ${i + 1}`, count(size(names), 'cluster'), progress].filter(Boolean).join(' · ')}`)),
     totals.length > 0 && h('p.hint', totals.join(' · ')),
-    h('ul', names.slice(0, maxListed).map(link), names.length > maxListed && h('li.faint', `and ${count(size(names.slice(maxListed)))} more`)));
+    h('ul', listed.map(link), names.length > maxListed && h('li.faint', `and ${count(size(names.slice(maxListed)))} more`)), reasons);
 }
 
 const stepList = ({ steps, clusters = {}, clusterGroups = [] }) => h('ol.steps', steps.map((step, i) => stepItem(step, i, clusters, clusterGroups)));
