@@ -139,7 +139,11 @@ func TestJoinActionsRunOnce(t *testing.T) {
 
 	p.click("Create a shared token")
 	p.expectValue("document.querySelectorAll('[aria-label=\"Shared tokens\"] tbody tr').length", "2")
-	p.clickTwice("Revoke", "Revoked the shared token")
+	p.click("Revoke")
+	p.click("Cancel")
+	p.clickTwice("Revoke", "No more clusters can join with it")
+	expectItems("/v2/shared-tokens", 2)
+	p.clickTwice("Revoke the token", "Revoked the shared token")
 	expectItems("/v2/shared-tokens", 1)
 
 	p.click("Activity")

@@ -59,6 +59,7 @@ func TestJoin(t *testing.T) {
 	p.see("An admin denied the request.")
 	p.open(node.URL() + "/ui/join")
 	p.click("Revoke")
+	p.click("Revoke the token")
 	p.see("No agents are waiting for approval.")
 }
 
@@ -119,4 +120,43 @@ func TestJoinsDoNotBuryChanges(t *testing.T) {
 		"Changed port from 8080 to 8081 on the service catalog and changed targetPort from 8080 to 8081")
 	p.click("Added 150 clusters")
 	p.see("Added the cluster kiosk-149")
+}
+
+// TestJoinResults submits the Join page's forms in a small window, with valid and invalid labels. Each result must be visible,
+// and no script may disappear before it is dismissed.
+func TestJoinResults(t *testing.T) {
+	cert, key := accesstest.NewCA(t).ServerFiles()
+	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
+	p := newPage(t, browser(t), 360, 640)
+	p.open(node.URL() + "/ui/join")
+	submit := func(button, result string) {
+		t.Helper()
+		p.click(button)
+		p.see(result)
+		const bounds = "document.activeElement.querySelector('.notice').getBoundingClientRect()"
+		p.expectValue(bounds+".top >= 0 && "+bounds+".bottom <= innerHeight", "true")
+	}
+	const scripts = `[...document.querySelectorAll('.result pre')].map((e) => /edge\/([\w-]+)\/\w+:/.exec(e.textContent)[1]).join()`
+
+	p.fill("Name", "depot-1")
+	submit("Add the cluster", "depot-1 is registered.")
+	p.fill("Name", "depot-2")
+	for labels, want := range map[string]string{
+		"tier":          `"tier" must be a key and a value, such as tier=shop`,
+		"a=b, tier=":    `"tier=" must be a key and a value, such as tier=shop`,
+		"tier=a tier=b": `"tier" is specified twice`,
+	} {
+		p.fill("Labels", labels)
+		submit("Add the cluster", "Labels: "+want)
+		p.fill("Cluster labels", labels)
+		submit("Create a shared token", "Cluster labels: "+want)
+	}
+	p.expectValue(scripts, "depot-1")
+
+	p.fill("Labels", "tier=depot")
+	submit("Add the cluster", "depot-2 is registered.")
+	p.expectValue(scripts, "depot-2,depot-1")
+	p.checkAccessibility("two scripts")
+	p.click("Dismiss the script")
+	p.expectValue(scripts, "depot-1")
 }

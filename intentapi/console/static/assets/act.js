@@ -26,7 +26,10 @@ export const actionButton = (tag, label, action, isAvailable) => h(tag, {
   type: 'button', 'data-key': action.goal, onclick: ({ currentTarget }) => act(currentTarget, action), ...actionAttributes(isAvailable),
 }, label);
 
-/** Returns an element for the outcomes of the actions whose buttons precede it. */
+/**
+ * Returns an element for the outcomes of the actions whose buttons precede it. An outcome replaces the earlier ones,
+ * unless they have the class kept.
+ */
 export const resultArea = () => h('div.result', { role: 'status', tabindex: -1, 'data-keep': true });
 
 /** Runs the action of a button, and moves the focus to its outcome. */
@@ -47,7 +50,9 @@ export async function act(button, { goal, run, question }) {
     }, doubleClickTime);
   }
   if (!outcome) return;
-  fill(result, outcome).focus({ preventScroll: true });
+  fill(result, outcome, [...result.querySelectorAll('.kept')]).focus({ preventScroll: true });
+  // If the outcome is taller than the window, its first sentence matters most.
+  for (const part of [result.firstChild, result.querySelector('.notice')]) part.scrollIntoView({ block: 'nearest' });
   refreshAll();
 }
 

@@ -8,22 +8,34 @@ import { hasOtherProviders, onFleetChange } from './fleetstate.js';
 import { follow } from './load.js';
 import { isAdmin, readRoles } from './roles.js';
 
-/** Parses "a=b, c=d". The hub validates the result. */
+/** Parses "a=b, c=d". The hub validates the keys and the values. */
 function parseLabels(text) {
-  const pairs = text.split(/[\s,]+/).filter(Boolean).map((pair) => [pair.split('=')[0], pair.split('=').slice(1).join('=')]);
-  return pairs.length ? Object.fromEntries(pairs) : undefined;
+  const invalid = (message) => new Problem(400, { detail: 'the labels are invalid', errors: [{ field: 'labels', message }] });
+  const labels = new Map();
+  for (const pair of text.split(/[\s,]+/).filter(Boolean)) {
+    const [, key, value] = /^([^=]+)=(.+)$/.exec(pair) ?? [];
+    if (!key) throw invalid(`"${pair}" must be a key and a value, such as tier=shop`);
+    if (labels.has(key)) throw invalid(`"${key}" is specified twice`);
+    labels.set(key, value);
+  }
+  return labels.size ? Object.fromEntries(labels) : undefined;
 }
 
-/** Shows the join script of a response. The hub can't show the token in it again. */
+/** Removes the script that contains the clicked button. */
+function dismiss({ currentTarget }) {
+  currentTarget.closest('.result').focus({ preventScroll: true });
+  currentTarget.closest('.kept').remove();
+}
+
+/** Shows the join script of a response. The hub can't show a token again, so a script with one stays until the user dismisses it. */
 function script(response, note) {
   const { token, expiresAt, script: text } = response.body;
   const advice = token
     ? `Run this script against the cluster before ${new Date(expiresAt).toLocaleString()}. The script is shown only once.`
     : 'Its agent is connected and keeps its credential, so this script has no join token.';
-  return [
-    done(`${note} ${advice}`, response), h('pre', { tabindex: 0 }, text),
+  return h(token ? 'div.kept' : 'div', done(`${note} ${advice}`, response), h('pre', { tabindex: 0 }, text),
     h('a', { download: 'join.sh', href: `data:text/plain;charset=utf-8,${encodeURIComponent(text)}` }, 'Download join.sh'),
-  ];
+    token && [' ', h('button.quiet', { type: 'button', onclick: dismiss }, 'Dismiss the script')]);
 }
 
 /** Returns a form of text fields, which are named as in the hub's errors. actionOf returns the action for their values. */
@@ -99,6 +111,14 @@ const deny = (request) => ({
 
 const revoke = (id) => ({
   goal: `revoke the shared token ${id}`,
+  question: {
+    title: `Revoke the shared token ${id}?`,
+    effects: [
+      'No more clusters can join with it, and its pending join requests are removed.',
+      'Clusters that are already approved are not affected.',
+    ],
+    verb: 'Revoke the token',
+  },
   run: async () => done(`Revoked the shared token ${id}.`, await post(`/v2/shared-tokens/${id}`, { method: 'DELETE' })),
 });
 
