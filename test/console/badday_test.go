@@ -131,7 +131,7 @@ func (h *troubledHub) views() []view {
 		{"sets", "/ui/sets", []string{"1 apply set"}},
 		{"set", "/ui/sets/shop", []string{"Drifted documents"}},
 		{"graph", "/ui/graph", []string{"frontend → printer.shop.mesh.internal:9100"}},
-		{"cluster's graph", "/ui/graph?cluster=a", []string{"printer → catalog"}},
+		{"cluster's graph", "/ui/graph?cluster=a", []string{"printer → inventory-reservation-service"}},
 		{"why", "/ui/why?client=frontend&service=printer", []string{"Calling clusters", "Callers", "Acknowledged configuration"}},
 		{"why external", "/ui/why?client=frontend&service=payments&cluster=synced", []string{"calls pay.example.com:443", "Callers"}},
 		{"deletion", "/ui/deletion?name=client/shop/prod/printer/catalog", []string{"Deleted", "Status"}},

@@ -39,7 +39,7 @@ func TestWhy(t *testing.T) {
 	p.click("Explain")
 	const call = " shop/prod/frontend on shop-2 calls POST catalog.shop.mesh.internal:8080/items/<b>"
 	seeVerdict("Refused" + call)
-	p.see("No rule of client shop/prod/catalog/frontend allows POST /items/<b>.")
+	p.see("No rule of client shop/prod/catalog/frontend allows POST /items/%3Cb%3E.")
 	p.see("The gateway at 192.0.2.10 routes to the service.")
 	p.checkAccessibility("a refused call")
 
