@@ -139,7 +139,8 @@ const controls = {
     questionOf: ({ name }) => ({
       title: `Abort rollout ${name}?`, verb: 'Abort the rollout',
       effects: [
-        'The change is undone on all clusters that have it. If the change revokes access, the abort restores that access.',
+        'The change is undone on all clusters that have it. If the change revokes access in waves, the abort restores that access.',
+        'Revocations that reached all clusters at once stay in effect.',
         ['The hub then refuses the same change until you run ', forgetCommand(name), '.'],
       ],
     }),
