@@ -90,7 +90,9 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 
 // raisePortName makes an error of the warning that Istio treats a TCP port as HTTP, if c shows that the port's calls are not HTTP.
 func (e *checks) raisePortName(c *failedCall) {
-	if !c.IsPersistent || c.Reason != intent.FailureOther || c.Method != "" {
+	// The service's sidecar can't parse such a call. In its own cluster, the caller's sidecar passes the call on in plaintext.
+	isUnparsed := c.Reason == intent.FailureOther && c.Method == ""
+	if !c.IsPersistent || (!isUnparsed && !c.byAddress) {
 		return
 	}
 	for i, f := range e.findings {

@@ -122,6 +122,7 @@ func TestSilentFaults(t *testing.T) {
 	m.AddName(t, "partner.example", bank.IP)
 	web := a.Pod(t, mesh.PodConfig{App: "web"})
 	a.Pod(t, mesh.PodConfig{App: "db", Ports: []int{5432}})
+	till := s.caller.Pod(t, mesh.PodConfig{App: "till"})
 
 	// Only the cluster's own entry leads port 80 anywhere.
 	a.Apply(t, `{apiVersion: networking.istio.io/v1, kind: ServiceEntry, metadata: {name: partner, namespace: istio-system}, spec: {
@@ -129,7 +130,7 @@ func TestSilentFaults(t *testing.T) {
   ports: [{number: 80, targetPort: 8080, name: http, protocol: HTTP}, {number: 9090, name: http-admin, protocol: HTTP}]}}`)
 	expectCases(t, []callCase{{web, "GET http://partner.example", 200}})
 
-	group := groupDoc("", "web=web a", "db=db a")
+	group := groupDoc("", "web=web a", "db=db a", "till=till c")
 	partner := func(name, fields string) string {
 		return intentDoc(prodPath+"/external-services/"+name, "app: web, host: partner.example, protocol: HTTP, "+fields)
 	}
@@ -144,16 +145,16 @@ func TestSilentFaults(t *testing.T) {
 	a.Kubectl(t, "delete serviceentry partner --namespace istio-system")
 
 	a.Service(t, "db", servicePort("http", 5432, 5432))
-	m.Apply(t, serviceDoc("db", "db", "port: 5432, targetPort: 5432, protocol: TCP")+clientDoc("db", "web"))
+	m.Apply(t, serviceDoc("db", "db", "port: 5432, targetPort: 5432, protocol: TCP")+clientDoc("db", "till"))
 	mesh.Await(t, "the sidecar to answer for the database", func() error {
-		if diff := cmp.Diff("HTTP/1.1 400", sendBinary(t, web, "db.${NS}.svc.cluster.local:5432")); diff != "" {
+		if diff := cmp.Diff("HTTP/1.1 400", sendBinary(t, till, "db.${NS}.mesh.internal:5432")); diff != "" {
 			return fmt.Errorf("the answer (-want +got):\n%s", diff)
 		}
 		return nil
 	})
 	go func() {
 		for tick := time.Tick(time.Second); t.Context().Err() == nil; <-tick {
-			sendBinary(t, web, "db.${NS}.svc.cluster.local:5432")
+			sendBinary(t, till, "db.${NS}.mesh.internal:5432")
 		}
 	}()
 	s.expectErrors("a TCP port that is named http", "a PortName: Istio treats port 5432")
