@@ -46,6 +46,7 @@ type failedCall struct {
 	level    response.Level
 	lastSeen time.Time // by the hub's clock
 	isRecent bool
+	wasBrief bool   // the agent would have reported by now that the call keeps failing
 	fix      string // replaces the usual advice if the serving clusters report a likely cause
 }
 
@@ -74,6 +75,7 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 		c := &e.calls[i]
 		c.lastSeen = state.NormalizeTime(c.LastSeen.Add(-clockSkew))
 		c.isRecent = c.IsPersistent || v.now.Sub(c.lastSeen) < intent.RecentFailedCallAge
+		c.wasBrief = !c.IsPersistent && v.now.Sub(c.lastSeen) > callGrace
 		c.fix = cmp.Or(v.blameMissingPods(c), v.blameVersion(e.cluster, c), blameBeyondGateways(e.facts, c))
 		c.level = c.judge(v, e.cluster)
 		e.raisePortName(c)
@@ -118,9 +120,7 @@ func (c *failedCall) showsFault() bool {
 }
 
 func (c *failedCall) judge(v *Evaluator, cluster intent.Path) response.Level {
-	// The agent would have reported by now that the call keeps failing.
-	wasBrief := !c.IsPersistent && v.now.Sub(c.lastSeen) > callGrace
-	isExcused := !c.isUnexpected() || wasBrief || c.mayPredateRules()
+	isExcused := !c.isUnexpected() || c.wasBrief || c.mayPredateRules()
 	if isExcused || !c.showsFault() {
 		return response.LevelInfo
 	}

@@ -106,6 +106,9 @@ func TestFailedCalls(t *testing.T) {
 		{"the same within a cluster", func(i *intents) { tcp(i); local(i) }, received(intent.FailedCallKey{Reason: "Plaintext", Peer: clientPods, Port: 8080})},
 		{"the same, only once", tcp, with(notHTTP, func(e *evidence) { e.server.FailedCalls[0].IsPersistent = false })},
 		{"a TCP port is named http, and an HTTP request fails", tcp, request(intent.FailureOther, "client", "GET", "/")},
+		{"a call failed once, ten minutes ago", nil, with(noEndpoint, func(e *evidence) {
+			e.client.FailedCalls[0].IsPersistent, e.client.FailedCalls[0].LastSeen = false, fleettest.Epoch.Add(-10*time.Minute)
+		})},
 		{"another port of a virtual address", tcp, virtualAddress},
 		{"an allowed call keeps failing", nil, noEndpoint},
 		{"it has just begun to fail", nil, with(noEndpoint, func(e *evidence) { e.client.FailedCalls[0].IsPersistent = false })},
@@ -337,9 +340,8 @@ func TestDenialsOfOtherRequests(t *testing.T) {
 		e := explainQuestion(t, examiner, why.Question{
 			Client: "p/g0/client", Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(1), Method: "GET", Path: c.asked,
 		})
-		isInVerdict, isInNotes := strings.Contains(e.Message, "denied"), strings.Contains(strings.Join(e.FactNotes, " "), "denied")
-		if isInVerdict != (c.want && c.isPersistent) || isInNotes != (c.want && !c.isPersistent) {
-			t.Errorf("%+v: the answer is %q, with the notes %q", c, e.Message, e.FactNotes)
+		if strings.Contains(e.Message, "denied") != c.want {
+			t.Errorf("%+v: the answer is %q", c, e.Message)
 		}
 	}
 }

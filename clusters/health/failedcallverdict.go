@@ -74,6 +74,8 @@ func (c *examinedCall) applyFailedCalls() {
 	case isPassable && e.call.IsPersistent:
 		c.failHop(e)
 	case !c.isVisible(e):
+	case isPassable && !e.call.wasBrief:
+		hops[len(hops)-1].Message += "; " + c.outcomeOf(e).Message
 	default:
 		c.notes = append(c.notes, c.outcomeOf(e).Message+".")
 	}

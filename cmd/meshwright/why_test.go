@@ -510,8 +510,12 @@ func TestWhyModes(t *testing.T) {
 
 	s.deliver(`Service catalog: {port: 8080, targetPort: any, protocol: HTTP, authorization: open}
 Group prod: {sidecarScope: true, placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}`)
-	s.applySuggestion(s.ask("admin catalog", "refused SidecarScope"))
 	s.check("admin catalog", "allowed Open")
+	mustRun(t, `{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: office, project: office},
+  spec: {sidecarScope: true, placements: [{apps: [report], clusters: [center]}]}}`, s.env, "apply", "--confirm", "-f", "-")
+	s.confirm()
+	s.applySuggestion(s.ask("report catalog", "refused SidecarScope"))
+	s.check("report catalog", "allowed Open")
 
 	s.deliver(`Cluster center: {gateways: [{name: ingress, role: ingress, addresses: [192.0.2.9]}]}
 Service legacy: {app: catalog, labels: {app: legacy}, port: 80, protocol: HTTP, mesh: none, clients: [frontend]}`)

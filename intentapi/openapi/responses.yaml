@@ -3293,7 +3293,7 @@ Preview:
       items:
         $ref: '#/components/schemas/CallChange'
       type: array
-      description: The write's effects on calls. Empty if no call changes.
+      description: The write's effects on declared calls, and on calls to open services. `notes` describes the other calls.
     drains:
       items:
         $ref: '#/components/schemas/Drain'
@@ -3998,6 +3998,9 @@ Route:
     byName:
       type: boolean
       description: Whether the caller selects one of the clusters by using a per-cluster name.
+    rewritesPath:
+      type: boolean
+      description: Whether the route rewrites the path. The service's rules then see the new path.
     inheritsClusterSplit:
       type: boolean
       description: Whether the route has no split of its own, and inherits a split by cluster from the route without a match.

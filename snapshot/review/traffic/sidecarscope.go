@@ -75,7 +75,7 @@ func ScopedOnlyIn(st, other *state.State, p intent.Path) (changes []ScopeChange)
 			continue
 		}
 		var hidden []intent.Path
-		for service := range plan.OpenServicesOn(st, cluster, func(intent.Path) bool { return true }) {
+		for _, service := range plan.ServicesOn(st, cluster, st.LookupPrefix(state.ByOpenService, "")) {
 			if service.ServiceSpec().HasSidecar() && hidesService(st, planned, cluster, service) {
 				hidden = append(hidden, service.Path)
 			}
