@@ -90,11 +90,11 @@ func (e *checks) checkFailedCalls(v *Evaluator, clockSkew time.Duration) {
 	}
 }
 
-// raisePortName makes an error of the warning that Istio treats a TCP port as HTTP, if c shows that the port's calls are not HTTP.
+// raisePortName makes an error of the warning that Istio treats a TCP port as HTTP, if c shows that a client's calls are not HTTP.
+// A caller in the service's own cluster passes such calls on in plaintext, which is an error by itself.
 func (e *checks) raisePortName(c *failedCall) {
-	// The service's sidecar can't parse such a call. In its own cluster, the caller's sidecar passes the call on in plaintext.
 	isUnparsed := c.Reason == intent.FailureOther && c.Method == ""
-	if !c.IsPersistent || (!isUnparsed && !c.byAddress) {
+	if !c.IsPersistent || !isUnparsed || c.allowedBy == "" || c.mayBeProvoked() {
 		return
 	}
 	for i, f := range e.findings {

@@ -104,6 +104,7 @@ func TestFailedCalls(t *testing.T) {
 	checkEvidence(t, "testdata/failedcalls.txt", []evidenceCase{
 		{"a TCP port is named http, and its calls are not HTTP", tcp, notHTTP},
 		{"the same within a cluster", func(i *intents) { tcp(i); local(i) }, received(intent.FailedCallKey{Reason: "Plaintext", Peer: clientPods, Port: 8080})},
+		{"the same from a stranger", tcp, request(intent.FailureOther, "stranger", "", "")},
 		{"the same, only once", tcp, with(notHTTP, func(e *evidence) { e.server.FailedCalls[0].IsPersistent = false })},
 		{"a TCP port is named http, and an HTTP request fails", tcp, request(intent.FailureOther, "client", "GET", "/")},
 		{"a call failed once, ten minutes ago", nil, with(noEndpoint, func(e *evidence) {

@@ -17,7 +17,7 @@ import (
 func (r routingChecks) findHiddenEntries(c *callee, from intent.Workload, name hostName) (out []routingProblem) {
 	entries := r.table.find("ServiceEntry", func(o *intent.RoutingFacts) bool { return slices.Contains(o.Hosts, name.host) })
 	own := filter(entries, func(o *intent.RoutingFacts) bool { return o.Namespace == from.Namespace })
-	if !slices.ContainsFunc(own, isManaged) {
+	if len(own) == 0 || !all(own, isManaged) { // the namespace's own entry would hide the others anyway
 		return nil
 	}
 	var keptPorts []int

@@ -85,12 +85,14 @@ func UsesSidecarScope(s *state.State) bool {
 	return false
 }
 
-// ScopedNamespacesOf returns the namespaces of a project's groups in which any group sets sidecarScope, in sorted order.
+// ScopedNamespacesOf returns the namespaces in which a project's groups set sidecarScope, in sorted order.
 func ScopedNamespacesOf(s *state.State, project intent.Path) (namespaces []string) {
 	for group := range s.List(intent.KindGroup, project) {
-		namespaces = append(namespaces, group.GroupSpec().Namespace)
+		if spec := group.GroupSpec(); spec.SidecarScope {
+			namespaces = append(namespaces, spec.Namespace)
+		}
 	}
-	return slices.DeleteFunc(sorted.Unique(namespaces), func(namespace string) bool { return !HasSidecarScope(s, namespace) })
+	return sorted.Unique(namespaces)
 }
 
 // SidecarScopeGroup returns the group for which the namespace's Sidecar on cluster is generated, or nil. It is

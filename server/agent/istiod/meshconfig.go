@@ -22,9 +22,10 @@ type MeshConfig struct {
 		PEM          string
 		TrustDomains []string
 	}
-	EnableAutoMTLS *bool
-	RootNamespace  string
-	DefaultConfig  struct {
+	EnableAutoMTLS         *bool
+	RootNamespace          string
+	DefaultServiceExportTo []string
+	DefaultConfig          struct {
 		ProxyMetadata   map[string]string
 		GatewayTopology struct{ ProxyProtocol *struct{} }
 	}

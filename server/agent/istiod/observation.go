@@ -91,7 +91,12 @@ func (r *Reader) observe(ctx context.Context, asked []*istiod, proxies map[strin
 		for _, p := range i.policies {
 			out.ForeignPolicies = append(out.ForeignPolicies, i.modes.inherit(p, c.RootNamespace))
 		}
-		out.Routing = append(out.Routing, i.routing...)
+		for _, o := range i.routing {
+			if o.Kind == "ServiceEntry" && len(o.ExportTo) == 0 {
+				o.ExportTo = c.DefaultServiceExportTo
+			}
+			out.Routing = append(out.Routing, o)
+		}
 		out.WorkloadEntries = append(out.WorkloadEntries, i.workloadEntries...)
 		out.ManagedAllows = slices.AppendSeq(out.ManagedAllows, maps.Values(i.managed))
 	}

@@ -3,12 +3,14 @@ package effect
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	v1 "github.com/meshwright/meshwright/api/v1"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/topology"
@@ -49,8 +51,8 @@ func TestPlanShowsEachChangeOfAccess(t *testing.T) {
 
 // findChangeOfAccess describes how two snapshots of a cluster differ for any call, or returns "".
 func findChangeOfAccess(e fleettest.Edit, cluster *intent.Object, before, after *snapshot.Snapshot) string {
-	if old, next := scopedNamespaces(before), scopedNamespaces(after); !slices.Equal(old, next) {
-		return fmt.Sprintf("changes the namespaces with a Sidecar from %v to %v", old, next)
+	if old, next := knownHosts(before), knownHosts(after); !slices.Equal(old, next) {
+		return fmt.Sprintf("changes the Sidecars from %v to %v", old, next)
 	}
 
 	for _, st := range []*state.State{e.Old, e.New} {
@@ -72,13 +74,13 @@ func findChangeOfAccess(e fleettest.Edit, cluster *intent.Object, before, after 
 	return ""
 }
 
-// scopedNamespaces returns the sorted namespaces that have a Sidecar for all of their pods.
-func scopedNamespaces(s *snapshot.Snapshot) (namespaces []string) {
+// knownHosts returns each namespace that has a generated Sidecar, with the Sidecar's hosts, in sorted order.
+func knownHosts(s *snapshot.Snapshot) (scopes []string) {
 	for o := range s.Objects() {
-		if o.Type.ID == resource.Sidecar && traffictest.Must(o.Spec()).(*networking.Sidecar).WorkloadSelector == nil {
-			namespaces = append(namespaces, o.Namespace)
+		if o.Type.ID == resource.Sidecar && strings.HasPrefix(o.Name, v1.GeneratedPrefix) {
+			scopes = append(scopes, fmt.Sprint(o.Namespace, traffictest.Must(o.Spec()).(*networking.Sidecar).Egress[0].Hosts))
 		}
 	}
-	slices.Sort(namespaces)
-	return namespaces
+	slices.Sort(scopes)
+	return scopes
 }

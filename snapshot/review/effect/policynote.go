@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/internal/applied"
@@ -14,13 +15,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/wording"
 )
 
-// policyNotes names the services whose pods receive other policies. It compares the generated objects, so it finds the changes
-// that affect no declared call, and that no other note describes.
+// policyNotes names the services whose pods receive other policies, and the namespaces whose Sidecar changes. It compares the generated
+// objects, so it finds the changes that affect no declared call, and that no other note describes.
 func (c *comparison) policyNotes() (out []string) {
 	old, next := c.before.State, c.after.State
 	for _, path := range c.units {
 		for _, s := range []*traffic.Builder{c.before, c.after} {
 			service := s.State.Get(path)
+			if service != nil && path.Kind() == intent.KindGroup && s.CanSee("", path) && c.changesKnownHosts(s.State, service) {
+				out = append(out, "the sidecars in "+s.State.Namespace(path)+" know other services, which may affect undeclared calls")
+			}
 			if service == nil || path.Kind() != intent.KindService {
 				continue
 			}
@@ -43,6 +47,34 @@ func (c *comparison) policyNotes() (out []string) {
 		}
 	}
 	return sorted.Unique(out)
+}
+
+// changesKnownHosts reports whether the generated Sidecar in the namespace of a group in st lists other hosts after the write.
+func (c *comparison) changesKnownHosts(st *state.State, group *intent.Object) bool {
+	spec := group.GroupSpec()
+	if !spec.SidecarScope {
+		return false
+	}
+	hostsOn := func(s *traffic.Builder, cluster intent.Path) []string {
+		owner := topology.SidecarScopeGroup(s.State, spec.Namespace, cluster)
+		if owner == nil {
+			return nil
+		}
+		if planned := s.GroupPlan(owner, s.State.Get(cluster)).Group; planned != nil && planned.SidecarScope != nil {
+			return sorted.Unique(slices.Clone(planned.SidecarScope.Hosts))
+		}
+		return nil
+	}
+
+	clusters := slices.DeleteFunc(slices.Clone(plan.GroupClusters(st, group)), func(cluster intent.Path) bool {
+		return !isInService(c.before.State, cluster) || !isInService(c.after.State, cluster)
+	})
+	for _, class := range plan.ClassesOf(st, group, plan.AllParts).Partition(st, clusters) {
+		if !slices.Equal(hostsOn(c.before, class[0]), hostsOn(c.after, class[0])) {
+			return true
+		}
+	}
+	return false
 }
 
 func isInService(st *state.State, cluster intent.Path) bool {

@@ -56,6 +56,11 @@ func TestSidecarScopeHidesOpenServices(t *testing.T) {
 			before: office("true", "b") + news("shop", "authorization: open"), after: office("true", "a, b"),
 			note: forget + ", and " + named + fail,
 		},
+		"another cluster, beside other apps": {
+			before: office("true", "b") + news("shop", "authorization: open") +
+				fleettest.FormatDocument("Group", "name: old, project: office", "namespace: office, placements: [{apps: [job], clusters: [a]}]"),
+			after: office("true", "a, b"), note: forget + ", and " + named + fail, loss: "on a: sidecarScope would hide " + named + hide,
+		},
 		"turned off": {
 			before: office("true", "a") + news("shop", "authorization: open"), after: office("false", "a"),
 			note: "without sidecarScope, the sidecars in office on a know all services again, including undeclared Services, and " + named,

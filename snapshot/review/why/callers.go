@@ -185,6 +185,9 @@ func (in *callQuery) addCallerRows(
 				e.Outcome, e.Pending = declared, nil
 			}
 		}
+		if c.isDeclared {
+			e.Outcome = withFailoverAccess(e)
+		}
 		if c.isDeclared || !isRefused {
 			rows.add(keyOfRow(e), class)
 		}
@@ -205,8 +208,22 @@ func isRefusedOrPending(e *response.Explanation) bool {
 	return stops(e.Outcome) || (hasAllDestinations && !slices.ContainsFunc(e.Destinations, mayPass))
 }
 
-// describeAbsence counts the servers that are offline or lack the latest change, or returns "" if there is none. If only is set,
-// it ignores the other servers.
+// withFailoverAccess returns the outcome of e, but not a refusal if a cluster to which the call fails over admits it. That cluster may
+// have received a grant first, or a revocation last.
+func withFailoverAccess(e *response.Explanation) response.Outcome {
+	o := e.Outcome
+	for _, d := range e.Destinations {
+		stops := slices.ContainsFunc(d.Hops, func(h response.Hop) bool { return !h.IsPassable() })
+		if o.Verdict == response.VerdictRefused && d.IsFailover && !stops {
+			o.Verdict = response.VerdictUnknown
+			o.Message += ", but " + intent.FormatClusters(d.Cluster) + " admits the call on failover"
+		}
+	}
+	return o
+}
+
+// describeAbsence counts the servers that are offline or lack the latest change, or returns "" if that is none or all of them.
+// If only is set, it ignores the other servers.
 func (in *callQuery) describeAbsence(servers []intent.Path, only intent.Path) string {
 	if only != "" {
 		servers = state.CommonClusters(servers, []intent.Path{only})
@@ -218,7 +235,7 @@ func (in *callQuery) describeAbsence(servers []intent.Path, only intent.Path) st
 			count++
 		}
 	}
-	if count == 0 || in.IsPast {
+	if count == 0 || count == len(servers) || in.IsPast {
 		return ""
 	}
 	return fmt.Sprintf("serving clusters that are offline or behind: %d of %d", count, len(servers))
@@ -229,5 +246,6 @@ func (in *callQuery) describeAbsence(servers []intent.Path, only intent.Path) st
 func (in *callQuery) isUnknownByAbsentServer(s *subject, e *response.Explanation) bool {
 	absences := []response.Cause{response.CauseDisconnected, response.CauseNotAcknowledged, response.CauseUnknownRevision}
 	isCallerPresent := in.evidenceOf(s.cluster).Message == "" && !in.confirmations[s.cluster].IsAbsent
-	return isCallerPresent && e.Verdict == response.VerdictUnknown && slices.Contains(absences, e.Cause)
+	isKnownToDiffer := e.Cause == response.CauseDisconnected && e.Pending != nil // the server may admit more than the intents do
+	return isCallerPresent && e.Verdict == response.VerdictUnknown && slices.Contains(absences, e.Cause) && !isKnownToDiffer
 }

@@ -113,3 +113,15 @@ func TestCallersBesideAbsentServer(t *testing.T) {
 		t.Errorf("the callers (-want +got):\n%s", diff)
 	}
 }
+
+func TestCallersOnFailover(t *testing.T) {
+	old := sites(t, "scope: fleet")
+	st := fleettest.ApplyDocuments(t, old, fleettest.FormatDocument("Service", "name: printer, project: shop, group: prod",
+		"port: 80, targetPort: 80, protocol: HTTP, callsBetweenReplicas: deny, scope: fleet, clients: [{name: till, allow: []}]"))
+
+	got := describeCallers(t, callQueryOf(st, map[intent.Path]intent.Revision{intent.ClusterPath("edge", "site-2"): old.Revision()}), "")
+	const want = "shop/till on site-1 is unknown: no rule of client shop/prod/printer/till allows the call, but site-2 admits the call on failover"
+	if !slices.Contains(got, want) {
+		t.Errorf("the callers lack %q:\n%s", want, strings.Join(got, "\n"))
+	}
+}
