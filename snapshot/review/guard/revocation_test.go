@@ -66,7 +66,7 @@ func TestRevocationsOpenNothing(t *testing.T) {
 }
 
 // foundSeeds have each shown a fault that is rare among random shops.
-var foundSeeds = []uint64{2262, 100549, 102893, 103821, 200688, 301599, 410575}
+var foundSeeds = []uint64{2262, 100549, 102893, 103821, 200688, 301599, 410575, 706129}
 
 var shopCount = flag.Int("shops", 0, "the number of random shops in TestRevocationsOpenNothing")
 
