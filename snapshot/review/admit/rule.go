@@ -2,7 +2,9 @@ package admit
 
 import (
 	"slices"
+	"strings"
 
+	"google.golang.org/protobuf/proto"
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/response"
@@ -82,4 +84,39 @@ func InspectsRequests(c *resource.Config, port int) bool {
 		}
 	}
 	return false
+}
+
+// AllowedIdentities returns the identities in the enforced ALLOW rules for e.Port, without their trust domains. It may repeat them.
+func (e *Evaluation) AllowedIdentities(policies []Object) (identities []Identity) {
+	coversPort := func(to *security.Rule_To) bool {
+		_, isMatch := e.operation(to.GetOperation())
+		return isMatch
+	}
+	for _, o := range OfType(policies, resource.AuthorizationPolicy) {
+		if ActionOf(o) != security.AuthorizationPolicy_ALLOW || IsDryRun(o) {
+			continue
+		}
+		for _, rule := range o.Spec.(*security.AuthorizationPolicy).GetRules() {
+			if _, to, _ := partsOf(rule); !slices.ContainsFunc(to, coversPort) || proto.Equal(rule, resource.RuleForNobody()) {
+				continue
+			}
+			for _, from := range rule.GetFrom() {
+				identities = append(identities, identitiesOf(from.GetSource())...)
+			}
+		}
+	}
+	return identities
+}
+
+// identitiesOf returns the namespaces and service accounts that a generated source names.
+func identitiesOf(source *security.Source) (identities []Identity) {
+	for _, namespace := range source.GetNamespaces() {
+		identities = append(identities, Identity{Namespace: namespace})
+	}
+	for _, principal := range source.GetPrincipals() {
+		if id := identityOf(principal); id.Namespace != "" {
+			identities = append(identities, Identity{Namespace: id.Namespace, Account: strings.TrimSuffix(id.Account, "*")})
+		}
+	}
+	return identities
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -57,8 +58,8 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 		isServed := slices.Contains(allChoices(&way), one.ClusterName())
 		if service := st.Get(call.Intent); service.Kind() == intent.KindService && call.Cluster == "" {
 			isServed = slices.Contains(topology.ServerClusters(st, service), one)
-		} else if service.Kind() == intent.KindService && len(way.Routes) == 0 {
-			isServed = topology.VisibilityOf(st, service).CanReach(intent.ParseClusterName(call.Cluster), one)
+		} else if service.Kind() == intent.KindService && strings.Contains(call.From, "/apps/") {
+			isServed = isServed || topology.VisibilityOf(st, service).CanReach(intent.ParseClusterName(call.Cluster), one)
 		}
 		if call.Cluster != one.ClusterName() && !isServed {
 			delete(calls, call)

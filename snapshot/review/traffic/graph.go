@@ -73,7 +73,7 @@ func (s *Builder) selectCallers(q *Query, key CallKey) []string {
 	return slices.DeleteFunc(sorted.Keys(call.Ways), func(cluster string) bool {
 		way := call.Ways[cluster]
 		isRefusedAsExpected := IsUndeclared(&from) && !MayBePossible(&way)
-		return isRefusedAsExpected || !s.involves(q.Cluster, call, cluster)
+		return isRefusedAsExpected || !s.involves(q.Cluster, key, cluster)
 	})
 }
 
@@ -147,18 +147,21 @@ type Query struct {
 }
 
 // involves reports whether cluster makes or serves the calls from the cluster caller. The cluster "" stands for any.
-func (s *Builder) involves(cluster intent.Path, call *CallWays, caller string) bool {
+func (s *Builder) involves(cluster intent.Path, key CallKey, caller string) bool {
+	call := s.calls[key]
 	way := call.Ways[caller]
 	switch {
 	case cluster == "" || caller == cluster.ClusterName():
 		return true
 	case call.Unit.Kind() != intent.KindService:
 		return false
-	case caller != "" && len(way.Routes) > 0:
-		return slices.Contains(allChoices(&way), cluster.ClusterName())
+	case slices.Contains(allChoices(&way), cluster.ClusterName()):
+		return true
+	case s.nodes[key.From].Kind != response.NodeApp:
+		return false
 	}
 
-	for _, st := range s.States { // no route names the servers
+	for _, st := range s.States { // the cluster admits each client in scope, wherever the routes lead
 		service := st.Get(call.Intent)
 		switch {
 		case service == nil:

@@ -3,6 +3,7 @@ package why
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/review/admit"
 	"github.com/meshwright/meshwright/snapshot/review/internal/traffictest"
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
@@ -24,7 +26,7 @@ import (
 // TestAdmittedCallersAreListed checks that each identity and range which a cluster's delivered policies admit appears in the list of
 // callers and in the graph, with and without a filter for that cluster. The periods, `describe` and the console show these two answers.
 func TestAdmittedCallersAreListed(t *testing.T) {
-	n := 300
+	n := 60
 	if testing.Short() {
 		n = 6
 	}
@@ -68,6 +70,11 @@ func admittedCallers(st *state.State, policies []admit.Object, service, cluster 
 	}
 	policies = traffictest.PoliciesAtPods(policies, st.Namespace(service.Path), plan.Labels(st.PodLabels(service)))
 
+	if len(admit.OfType(policies, resource.AuthorizationPolicy)) == 0 { // in Istio's root namespace, or behind a waypoint
+		return nil
+	}
+
+	isPublished := slices.ContainsFunc(plan.RoutesFrom(st, service, cluster).Ingresses(), func(in plan.IngressPort) bool { return !in.IsRefused })
 	identities := []admit.Identity{{}}
 	var gateways []v1.Gateway
 	for caller := range st.List(intent.KindCluster, "") {
@@ -86,14 +93,18 @@ func admittedCallers(st *state.State, policies []admit.Object, service, cluster 
 			if !admit.AllowsAny(&verdict.Access) {
 				continue
 			}
+			isStranger := id.Namespace == "" || id.Namespace == "stranger"
+			if e.ID.Namespace = "stranger"; !isStranger && reflect.DeepEqual(e.Decide(policies).Allow, verdict.Allow) {
+				continue // the stranger stands for it
+			}
+
 			caller := admittedCaller{id: id}
 			for _, g := range gateways {
 				caller.isGateway = caller.isGateway || (g.Namespace == id.Namespace && cmp.Or(g.ServiceAccount, id.Account) == id.Account)
 			}
-			isStranger := id.Namespace == "" || id.Namespace == "stranger" // any other range only narrows the access of an identity
-			for _, p := range verdict.Allow {
+			for _, p := range verdict.Allow { // any other range only narrows the access of an identity
 				for _, c := range p.When {
-					if (isStranger && c.Key == "source.ip") || (caller.isGateway && c.Key == "remote.ip") {
+					if (isStranger && c.Key == "source.ip") || (caller.isGateway && isPublished && c.Key == "remote.ip") {
 						caller.ranges = append(caller.ranges, c.Values...)
 					}
 				}

@@ -43,9 +43,6 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 	servers := in.servingClusters(service)
 	states := in.acknowledgedStates(servers)
 	out := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}
-	if !service.isExternal() {
-		out.Notes = in.describeOutsiders(service, states, q.Cluster)
-	}
 	absence := in.describeAbsence(servers, q.Cluster)
 	traces := 0
 	candidates := in.findCandidates(service, states, servers)
@@ -72,6 +69,9 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 			s.server = q.Cluster
 			in.addCallerRows(out, s, &c, classes, rest, absence)
 		}
+	}
+	if !service.isExternal() {
+		out.Notes = in.describeOutsiders(service, states, q.Cluster, out.Callers)
 	}
 	return out, nil
 }

@@ -6,7 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/document"
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
@@ -23,8 +24,15 @@ import (
 
 // describeOutsiders returns a sentence for each way in which callers that are not apps in the mesh may reach the subject's
 // service. [Explain] can't follow their calls. states starts with the latest State, see [callQuery.acknowledgedStates].
-// If only is set, the other serving clusters are ignored.
-func (in *callQuery) describeOutsiders(s *subject, states []*state.State, only intent.Path) (notes []string) {
+// If only is set, the other serving clusters are ignored. It also names each admitted identity whose calls rows lack or refuse.
+func (in *callQuery) describeOutsiders(s *subject, states []*state.State, only intent.Path, rows []response.CallerAccess) (notes []string) {
+	listed := sets.New[string]()
+	for _, row := range rows {
+		if row.Verdict != response.VerdictRefused {
+			listed.Insert(row.Identity)
+		}
+	}
+
 	described := map[outsideAccess][]intent.Path{}
 	for i, st := range states {
 		service := s.serviceIn(st)
@@ -36,7 +44,7 @@ func (in *callQuery) describeOutsiders(s *subject, states []*state.State, only i
 			lead = "Without the latest change, on"
 		}
 
-		found := newOutsiders(traffic.NewBuilder(st, clusterclass.NewFleet(in.CanSee, st)), service)
+		found := newOutsiders(traffic.NewBuilder(st, clusterclass.NewFleet(in.CanSee, st)), service, listed)
 		for _, access := range found.order {
 			clusters := sorted.Without(sorted.Unique(found.clusters[access]), described[access])
 			if only != "" {
@@ -62,8 +70,8 @@ type outsiders struct {
 	clusters map[outsideAccess][]intent.Path // the serving clusters
 }
 
-// newOutsiders finds the access to service. It uses up builder, which must be empty.
-func newOutsiders(builder *traffic.Builder, service *intent.Object) *outsiders {
+// newOutsiders finds the access to service. It uses up builder, which must be empty. It omits the identities in listed.
+func newOutsiders(builder *traffic.Builder, service *intent.Object, listed sets.Set[string]) *outsiders {
 	st := builder.State
 	onSamePods := append(slices.Collect(topology.ServicesWithCommonPods(st, service)), service)
 	var podPorts []string
@@ -88,7 +96,7 @@ func newOutsiders(builder *traffic.Builder, service *intent.Object) *outsiders {
 	}
 	found.addMeshRanges(service)
 	found.addNetworkClients(onSamePorts)
-	found.addOtherClients(service, onSamePorts)
+	found.addIdentities(service, listed)
 	found.addOpenPorts(onSamePods)
 	return found
 }
@@ -181,7 +189,7 @@ func (o *outsiders) addMeshRanges(service *intent.Object) {
 	b := o.builder
 	c := b.NewServiceCalls(service)
 	for _, cluster := range c.Among(c.Servers) {
-		if !c.MayAdmitOthers(cluster) || !b.CanSee(cluster, service.Path) {
+		if !b.CanSee(cluster, service.Path) {
 			continue
 		}
 		for _, port := range service.ServiceSpec().AllPorts() {
@@ -210,23 +218,31 @@ func (o *outsiders) addNetworkClients(services []*intent.Object) {
 	}
 }
 
-// addOtherClients adds the callers of those services that lead to the same ports of service's pods under another name.
-func (o *outsiders) addOtherClients(service *intent.Object, services []*intent.Object) {
-	st := o.builder.State
-	for _, other := range services {
-		if slices.Contains(topology.IntentsOfService(st, service), other) {
-			continue
-		}
-		var identities []string
-		c := o.builder.NewServiceCalls(other)
-		for client := range st.List(intent.KindClient, other.Path) {
-			for _, from := range c.CallersOf(client) {
-				identities = append(identities, admit.Identity{Namespace: from.Namespace, Account: from.Account}.String())
+// addIdentities adds the identities that the generated policies admit to a port of the service, except those in listed. They may
+// belong to gateways, to the clients of another service on the same pods, or to apps whose calls fail on their way.
+func (o *outsiders) addIdentities(service *intent.Object, listed sets.Set[string]) {
+	if !service.ServiceSpec().HasSidecar() {
+		return
+	}
+
+	b := o.builder
+	c := b.NewServiceCalls(service)
+	for _, cluster := range c.Among(c.Servers) {
+		policies := slices.DeleteFunc(slices.Clone(b.PoliciesOf(b.PodsOf(service, cluster))), func(p admit.Object) bool {
+			return p.IsRaw() || !b.CanSee(cluster, p.Origins...)
+		})
+		var names []string
+		for _, port := range service.ServiceSpec().AllPorts() {
+			e := admit.Evaluation{Port: port.PodPort()}
+			for _, id := range e.AllowedIdentities(policies) {
+				if !listed.HasAny(id.String(), admit.Identity{Namespace: id.Namespace}.String()) {
+					names = append(names, id.String())
+				}
 			}
 		}
-		if len(identities) > 0 {
-			callers := "the clients of " + document.Name(other.Path) + " (" + strings.Join(sorted.Unique(identities), ", ") + ")"
-			o.addOnServers(outsideAccess{callers, "that service leads to the same port of these pods"}, other)
+		if len(names) > 0 && b.CanSee(cluster, service.Path) {
+			callers := "pods with the identity " + wording.JoinOr(sorted.Unique(names))
+			o.add(outsideAccess{callers, "the policies of the service's pods allow some or all of their calls"}, c.Division, cluster.ClusterName())
 		}
 	}
 }
