@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -151,6 +152,10 @@ func TestWhyAboutOfflineAgent(t *testing.T) {
 	out.why(s, "before")
 	ahead.Store(int64(6 * time.Minute))
 	out.why(s, "after")
+	for _, url := range []string{"/v2/callers?service=service/emr/prod/records", "/v2/traffic", "/v2/calls?app=vendor"} {
+		body := s.must(200, "GET", url, "").body
+		fmt.Fprintln(out, url, "says", regexp.MustCompile(`has passed[^"]*`).FindAllString(body, -1))
+	}
 	golden.Check(t, "testdata/until-offline.txt", strings.ReplaceAll(out.String(), string(until), "TIME"))
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -31,6 +32,9 @@ Service catalog: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [{name:
 
 // whyApps describes the apps of the group "prod", unless a test specifies its own.
 const whyApps = "apps: {catalog: {labels: {app: catalog}}, admin: {labels: {app: admin}}, frontend: {labels: {app: frontend}}, stock: {labels: {app: stock}}}"
+
+// encodedPEM matches a certificate or a key in base64.
+var encodedPEM = regexp.MustCompile(`LS0tLS1CRUdJTi[\w+/=]+`)
 
 var varyingNumbers = regexp.MustCompile(`(request id|revision) [[:xdigit:]]+\b`)
 
@@ -49,7 +53,8 @@ type whySession struct {
 func newWhySession(t *testing.T) *whySession {
 	s := startWhySession(t)
 	t.Cleanup(func() {
-		golden.Check(t, "testdata/why/"+strings.TrimPrefix(t.Name(), "TestWhy")+".txt", varyingNumbers.ReplaceAllString(s.transcript.String(), "$1 N"))
+		transcript := encodedPEM.ReplaceAllString(varyingNumbers.ReplaceAllString(s.transcript.String(), "$1 N"), "PEM")
+		golden.Check(t, "testdata/why/"+strings.TrimPrefix(t.Name(), "TestWhy")+".txt", transcript)
 	})
 	return s
 }
@@ -305,6 +310,15 @@ func TestWhyOutsideCallers(t *testing.T) {
 	s.deliver(catalog + "clients: [frontend, " + office + "}], expose: {hosts: [shop.example, www.shop.example], pathPrefix: /items}}")
 	s.print("--callers catalog")
 	s.print("--callers catalog --cluster shop-1")
+	s.print("office catalog")
+	s.print("--callers catalog --from=")
+
+	keys := fleettest.NewKeyPair(1)
+	s.deliver(catalog + "clients: [{name: frontend, allow: [GET /items]}], routes: [{name: api, match: [{path: {prefix: /api/}}], rewrite: {path: /}}], " +
+		fmt.Sprintf("expose: {hosts: [shop.example], tls: {serverCertificate: %s, serverPrivateKey: %s, caCertificate: %[1]s}}}",
+			keys.ServerCertificate, keys.ServerPrivateKey))
+	s.print("--callers catalog")
+	s.deliver(catalog + "clients: [frontend, " + office + "}], expose: {hosts: [shop.example, www.shop.example], pathPrefix: /items}}")
 
 	s.write(catalog + "clients: [frontend], openPorts: [9090]}") // center has not received this change
 	s.print("--callers catalog")

@@ -35,6 +35,7 @@ func TestPlanShowsWholeCommit(t *testing.T) {
 func TestCountChangesOfTenant(t *testing.T) {
 	for want, plan := range map[string]response.Preview{
 		"Nothing changes.": {},
+		"0 documents, 0 clusters and an unknown number of calls change.":             {Notes: []string{"port 9090 is open to every caller"}},
 		"Nothing changes, counting only what you may see.":                           {IsFiltered: true},
 		"0 documents, 1 call and 0 clusters change, counting only what you may see.": {IsFiltered: true, Traffic: make([]response.CallChange, 1)},
 	} {

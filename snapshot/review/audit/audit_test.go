@@ -2,12 +2,14 @@ package audit
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/snapshot/review/why"
@@ -68,5 +70,21 @@ func TestOnlyRelevantRevisions(t *testing.T) {
 		if diff := cmp.Diff(want, got+fmt.Sprint(periods.Notes)); diff != "" {
 			t.Errorf("with a limit of %d (-want +got):\n%s", limit, diff)
 		}
+	}
+}
+
+func TestGrantInWavesIsNoLoss(t *testing.T) {
+	web := func(cluster string, o response.Outcome) access {
+		return access{client: "shop/prod/web", port: 80, Outcome: o, cluster: intent.ClusterPath("edge", cluster)}
+	}
+	partial := response.Outcome{Verdict: response.VerdictUnknown, Cause: response.CauseNotAClient, Message: "some of the calls are refused"}
+	limited := response.Outcome{Verdict: response.VerdictUnknown, Cause: response.CauseDependsOnRequest, Message: "GET is allowed"}
+	whole := response.Outcome{Verdict: response.VerdictAllowed, Cause: response.CauseClient}
+
+	before := map[access]response.Moment{web("granted", partial): {}, web("revoked", partial): {}, web("widened", limited): {}}
+	completeGrants(before, map[access]response.Moment{web("granted", whole): {}, web("widened", whole): {}})
+	want := map[access]response.Moment{web("granted", whole): {}, web("revoked", partial): {}, web("widened", limited): {}}
+	if !maps.Equal(want, before) {
+		t.Errorf("the earlier access is %v, want %v", before, want)
 	}
 }

@@ -32,7 +32,7 @@ func (a *arrival) withEnd(o response.Outcome) response.Outcome {
 // withUnconfirmedEnd adds to the outcome of an ended access that a serving cluster has not confirmed the end. Lists show only outcomes.
 func (t *trace) withUnconfirmedEnd(o response.Outcome) response.Outcome {
 	switch {
-	case o.Cause != response.CauseEnded || len(t.unconfirmedEnds) == 0:
+	case t.result.Cause != response.CauseEnded || len(t.unconfirmedEnds) == 0:
 	case t.isList && t.unconfirmedEnds[0] == t.cluster:
 		o.Message += "; the calling cluster has not confirmed the end"
 	default:
