@@ -76,8 +76,10 @@ spec: {port: 8080, targetPort: 8080, protocol: HTTP, callsBetweenReplicas: deny,
 
 		m.Apply(t, documents(route+"clients: [{name: web, deny: ['* /admin']}, {name: backup, allow: [GET /items]}]"))
 		expectCases(t, []callCase{
-			{web, catalog + "/api/items", 200}, {web, catalog + "/api/admin", 403},
-			{backup, catalog + "/api/items", 200}, {backup, catalog + "/api/orders", 403},
+			{web, catalog + "/api/items", 200},
+			{web, catalog + "/api/admin", 403},
+			{backup, catalog + "/api/items", 200},
+			{backup, catalog + "/api/orders", 403},
 		})
 	})
 
