@@ -43,7 +43,8 @@ func (r routingChecks) findHiddenEntries(c *callee, from intent.Workload, name h
 		const hidden = "is hidden from %s by Meshwright's entry for %s"
 		if len(lost) > 0 {
 			out = append(out, newProblem(o, name.calls, response.LevelError, "Declare each port that the namespace calls, or limit the entry's exportTo.",
-				hidden+", so calls to %s are reset or lose their settings, such as TLS.", callersPlaceholder, name.host, plan.NamePorts(lost)))
+				hidden+", so calls to %s are reset or lose their settings, such as TLS.",
+				callersPlaceholder, name.host, plan.NamePorts(lost)))
 		}
 		if len(changed) > 0 {
 			p := newProblem(o, name.calls, response.LevelError, "Give the document the same protocol, targetPort and tls, or limit the entry's exportTo.",
@@ -52,7 +53,8 @@ func (r routingChecks) findHiddenEntries(c *callee, from intent.Workload, name h
 			out = append(out, p)
 		}
 		if len(lost)+len(changed) == 0 {
-			out = append(out, newProblem(o, name.calls, response.LevelInfo, "", hidden+", which has the same ports.", callersPlaceholder, name.host))
+			out = append(out, newProblem(o, name.calls, response.LevelInfo, "", hidden+", which has the same ports.",
+				callersPlaceholder, name.host))
 		}
 	}
 	return out
@@ -68,7 +70,8 @@ func (r routingChecks) wouldImport(from intent.Workload, entry *intent.RoutingFa
 func (r routingChecks) changesPort(c *callee, entry *intent.RoutingFacts, port intent.EntryPort) bool {
 	spec, isExternal := c.Spec.(*v1.ExternalServiceSpec)
 	if !isExternal {
-		return slices.ContainsFunc(c.ports, func(p v1.ServicePort) bool { return p.Port == port.Port && p.Protocol.IsHTTP() != port.IsHTTP })
+		hasOtherProtocol := func(p v1.ServicePort) bool { return p.Port == port.Port && p.Protocol.IsHTTP() != port.IsHTTP }
+		return slices.ContainsFunc(c.ports, hasOtherProtocol)
 	}
 	if spec.Port != port.Port {
 		return false

@@ -42,7 +42,8 @@ func (c *comparison) policyNotes() (out []string) {
 			}
 			if len(changed) > 0 {
 				clusters := wording.ListClusters(c.groups.Groups, c.groups.OfClasses(classes.Refs(changed)))
-				out = append(out, "the pods of "+s.State.Host(service)+" on "+clusters+" get other policies, which may affect undeclared callers")
+				out = append(out, "the pods of "+s.State.Host(service)+" on "+clusters+
+					" get other policies, which may affect undeclared callers")
 			}
 		}
 	}

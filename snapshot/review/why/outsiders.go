@@ -144,7 +144,8 @@ func (o *outsiders) addCalls(services []*intent.Object) {
 			if way := call.Ways[cluster]; traffic.MayBePossible(&way) {
 				words := wording.AccessWords(&way, wording.ViewpointOf(groups, call.Division, cluster))
 				words = slices.Concat(words, wording.RewriteWords(&way), wording.UnevaluatedWords(way.NotEvaluated))
-				if expose := call.Unit.ServiceSpec().Expose; from.Kind == response.NodeOutside && expose.TLS != nil && expose.TLS.CACertificate != "" {
+				expose := call.Unit.ServiceSpec().Expose
+				if from.Kind == response.NodeOutside && expose.TLS != nil && expose.TLS.CACertificate != "" {
 					words = append(words, "HTTPS requires a client certificate")
 				}
 				if keepsAllowPolicy && from.Kind == response.NodeOutside {
@@ -242,7 +243,8 @@ func (o *outsiders) addIdentities(service *intent.Object, listed sets.Set[string
 		}
 		if len(names) > 0 && b.CanSee(cluster, service.Path) {
 			callers := "pods with the identity " + wording.JoinOr(sorted.Unique(names))
-			o.add(outsideAccess{callers, "the policies of the service's pods allow some or all of their calls"}, c.Division, cluster.ClusterName())
+			access := outsideAccess{callers, "the policies of the service's pods allow some or all of their calls"}
+			o.add(access, c.Division, cluster.ClusterName())
 		}
 	}
 }
