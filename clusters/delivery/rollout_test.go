@@ -233,6 +233,7 @@ func TestAbsenceAfterRestart(t *testing.T) {
 
 		now = now.Add(test.offline)
 		rollout := r.startRollout()
+		r.newStates() // waits for the snapshots
 		status := r.status()
 		inRollout := r.observer.Rollout(t.Context(), r.State(), r.State().Get(rollout))["edge/c0"]
 		expect(t, test.name, test.want, absence{status.Since.Sub(start), status.IsSinceEstimated, inRollout.IsAbsent})
