@@ -61,10 +61,15 @@ func (c *comparison) changesKnownHosts(st *state.State, group *intent.Object) bo
 		if owner == nil {
 			return nil
 		}
-		if planned := s.GroupPlan(owner, s.State.Get(cluster)).Group; planned != nil && planned.SidecarScope != nil {
-			return sorted.Unique(slices.Clone(planned.SidecarScope.Hosts))
+		planned := s.GroupPlan(owner, s.State.Get(cluster)).Group
+		if planned == nil || planned.SidecarScope == nil {
+			return nil
 		}
-		return nil
+		hosts := slices.Clone(planned.SidecarScope.Hosts)
+		for _, entry := range planned.SidecarScope.ServiceEntries {
+			hosts = append(hosts, state.EntryHosts(entry.Object)...)
+		}
+		return sorted.Unique(hosts)
 	}
 
 	clusters := slices.DeleteFunc(slices.Clone(plan.GroupClusters(st, group)), func(cluster intent.Path) bool {
