@@ -41,6 +41,7 @@ var istioNames = map[string][]string{
 	"httpQueryParameterName":   {"httpQueryParameter"},
 	"loadBalancer":             {"loadBalancing"},
 	"localityLbSetting":        {"locality"},
+	"maxConnectionDuration":    {"maxConnectionAge"},
 	"outlierDetection":         {"circuitBreaking"},
 	"privateKey":               {"clientPrivateKey", "serverPrivateKey"},
 	"ringHash":                 {"minimumRingSize"},

@@ -58,7 +58,7 @@ var istioOnly = strings.Fields(`
 	delegate exportTo ignoreUriCase statPrefix withoutHeaders sniHosts sourceSubnet destinationSubnets
 	derivePort prefixRewrite backoff retryIgnorePreviousHosts retryRemoteLocalities exponentialDelay grpcStatus http2Error unmatchedPreflights
 	portLevelSettings proxyProtocol retryBudget tunnel backendUtilization zoneAwareLbSetting maglev attributes failoverPriority
-	h2UpgradePolicy http2KeepAlive maxConcurrentStreams maxConnectionDuration maxRetries useClientProtocol
+	h2UpgradePolicy http2KeepAlive maxConcurrentStreams maxRetries useClientProtocol
 	consecutiveLocalOriginFailures failurePercentageThreshold minHealthPercent outlierDetectionHttpErrorCodes
 	splitExternalLocalOriginErrors caCrl insecureSkipVerify subjectAltNames provider
 `)

@@ -50,6 +50,8 @@ type Outcome struct {
 	Fix       string      `json:"fix,omitempty"` // a suggested command or edit, in complete sentences
 	// The time at which the deciding client's access will end, if the caller may read that client.
 	Until intent.Until `json:"until,omitempty"`
+	// A description of the only clusters that admit the deciding client, if the caller may read that client.
+	AdmittedBy string `json:"admittedBy,omitempty"`
 }
 
 // IsPassable reports whether the call is allowed, or whether nothing but its method and path can refuse it.
@@ -196,6 +198,7 @@ const (
 	CauseUnknownName      Cause = "UnknownName"      // the client's cluster lacks the service or its port
 	CauseUndeclaredPort   Cause = "UndeclaredPort"   // an external host has a virtual address, and no external service declares the port
 	CauseOutOfScope       Cause = "OutOfScope"       // no instance is in the service's scope
+	CauseNotAdmitted      Cause = "NotAdmitted"      // the client's admittedBy excludes the serving cluster
 	CauseSidecarScope     Cause = "SidecarScope"     // the client proxy's Sidecar resource excludes the service
 	CauseNoGateway        Cause = "NoGateway"        // a cluster record lacks a gateway or its address
 	CauseNoGatewayRoute   Cause = "NoGatewayRoute"   // the gateway lacks the name, port or subset

@@ -44,6 +44,7 @@ type ProjectSpec struct {
 	// The kinds that the project's IstioResources may have, such as AuthorizationPolicy.
 	ResourceKinds []string `json:"resourceKinds,omitempty"`
 	// The names of the Secrets that the project may refer to. These are Secrets that already exist in the clusters.
+	// For `requireClientCertificate`, a name also covers the Secret {name}-cacert.
 	CredentialNames []string `json:"credentialNames,omitempty"`
 	// The hosts that the project may use in `jwksUri` to fetch token issuers' keys.
 	JWKSHosts []string `json:"jwksHosts,omitempty"`

@@ -16,12 +16,15 @@ const (
 	AppNotPlaced Name = "AppNotPlaced"
 	// ClusterNotFound means that an intent refers to a cluster that has been deleted.
 	ClusterNotFound Name = "ClusterNotFound"
-	// NoClusterSelected means that a placement or an Istio resource selects no cluster.
+	// NoClusterSelected means that a placement, an Istio resource, a service's centers or a client's admittedBy selects no cluster
+	// that it could apply to.
 	NoClusterSelected Name = "NoClusterSelected"
 	// OnlyPlannedClusters means that a service runs only on planned clusters, which receive no calls.
 	OnlyPlannedClusters Name = "OnlyPlannedClusters"
 	// ClientOutOfScope means that a client's calls fail, because the service has no instance within its scope.
 	ClientOutOfScope Name = "ClientOutOfScope"
+	// ClientSharesRoutes means that a client with admittedBy has the routes of its namespace, which also lead to clusters that refuse it.
+	ClientSharesRoutes Name = "ClientSharesRoutes"
 )
 
 // Callers that may be allowed unintentionally.
@@ -524,7 +527,7 @@ const (
 // Names lists all names, in the order of their declarations.
 var Names = []Name{
 	AppMisspelled, AppNotPlaced, ClusterNotFound, NoClusterSelected, OnlyPlannedClusters,
-	ClientOutOfScope,
+	ClientOutOfScope, ClientSharesRoutes,
 
 	AllowConditionOptional, AllowConditionShadowed, AllowRuleWidened, AudiencesMissing, AuditIncomplete, AuditUnsupported,
 	ClaimNotNested, ClientEnded, ClientIdentifiedByNamespace, ClientInherited, ClientMatchesGateway, DenyBypassByPath, DenyBypassByValue,

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/api/warning"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -163,8 +164,8 @@ func (q *intentQuery) checkCurrentObjects(
 }
 
 // awaitsFirstContact reports whether the intent has objects on cluster, and their only obstacle is that the cluster has
-// never contacted the hub. The cache keeps no objects for such a cluster, but they need not be built: a service has
-// objects on each of its clusters, unless the cluster has a problem. If that doesn't settle it, the result is false.
+// never contacted the hub. The cache keeps no objects for such a cluster, but they need not be built if
+// [hasObjectsOrProblem] settles it. Otherwise the result is false.
 func (q *intentQuery) awaitsFirstContact(r *recipients, cluster intent.Path) bool {
 	e := r.evidence
 	isNeverSeen := e != nil && e.xds.Connectivity == response.NeverSeen
@@ -181,8 +182,19 @@ func (q *intentQuery) awaitsFirstContact(r *recipients, cluster intent.Path) boo
 	st := q.state.ForCluster(cluster)
 	return slices.ContainsFunc(plan.UnitsAt(st, q.path), func(unit *intent.Object) bool {
 		isWholeService := unit.Kind() == intent.KindService && unit.Path.IsWithin(q.path)
-		return isWholeService && plan.Concerns(st, unit, st.Get(cluster))
+		return isWholeService && hasObjectsOrProblem(st, unit, st.Get(cluster))
 	})
+}
+
+// hasObjectsOrProblem reports whether service is sure to have either on cluster. A client with admittedBy gets neither while no cluster
+// admits it.
+func hasObjectsOrProblem(st *state.State, service, cluster *intent.Object) bool {
+	isUnlimited := func(client *intent.Object) bool { return client.ClientSpec().AdmittedBy == nil }
+	isCalled := func(in *intent.Object) bool {
+		return slices.ContainsFunc(topology.ClientsOn(st, in.Path, cluster), isUnlimited)
+	}
+	return cluster != nil && (topology.IsAppOnCluster(st, service.Path.Group(), service.ServiceSpec().App, cluster) ||
+		slices.ContainsFunc(topology.IntentsOfService(st, service), isCalled))
 }
 
 // requireObjects returns the requirement that the cluster has the intent's current objects.

@@ -11,7 +11,6 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/internal/topology"
-	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // TestConditionsWithoutObjects checks, after each write of a random fleet, that a query that omits the objects returns
@@ -81,7 +80,7 @@ func TestServicesHaveObjectsOrProblems(t *testing.T) {
 			snap := cache.Build(st, cluster.Path)
 			hasProblem := func(o *intent.Object) bool { return len(snap.Problems(o.Path)) > 0 }
 			for service := range st.List(intent.KindService, "") {
-				lacksObjects := plan.Concerns(st, service, cluster) && len(snap.ObjectsOf(service.Path)) == 0
+				lacksObjects := hasObjectsOrProblem(st, service, cluster) && len(snap.ObjectsOf(service.Path)) == 0
 				if lacksObjects && !slices.ContainsFunc(topology.IntentsOfService(st, service), hasProblem) {
 					t.Errorf("RAPID_SEED=%d: %s has neither objects nor a problem on %s", seed, service.Path, cluster.Path)
 				}

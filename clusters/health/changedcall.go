@@ -58,7 +58,7 @@ func (x *changedCalls) match(cluster intent.Path, record failedCall) *changedCal
 			default:
 				c = matchSentCall(st, service, cluster, record)
 			}
-			if c != nil && x.changes(c) && !x.removes(c) {
+			if c != nil && x.changes(c) && !x.removes(c, cluster) {
 				return c
 			}
 		}
@@ -99,8 +99,8 @@ func (x *changedCalls) changesRouting(service intent.Path) bool {
 	})
 }
 
-// removes reports whether the rollout takes all access away from the client of c, or deletes its service.
-func (x *changedCalls) removes(c *changedCall) bool {
+// removes reports whether the rollout deletes the service of c, or takes all access to the called clusters away from its client.
+func (x *changedCalls) removes(c *changedCall, reporter intent.Path) bool {
 	before, after := x.Old.Get(c.service), x.New.Get(c.service)
 	if before == nil || before.Kind() == intent.KindExternalService {
 		return after == nil
@@ -113,14 +113,20 @@ func (x *changedCalls) removes(c *changedCall) bool {
 		return false
 	}
 
-	wasAdmitted := findAdmittedClient(x.Old, before, c.client) != nil
-	return wasAdmitted && findAdmittedClient(x.New, after, c.client) == nil
+	servers := c.otherEnd
+	if c.IsIncoming {
+		servers = []intent.Path{reporter}
+	}
+	wasAdmitted := findAdmittedClient(x.Old, before, c.client, servers) != nil
+	return wasAdmitted && findAdmittedClient(x.New, after, c.client, servers) == nil
 }
 
-// findAdmittedClient returns a client through which an app may make any call to service, or nil.
-func findAdmittedClient(st *state.State, service *intent.Object, app appName) *intent.Object {
+// findAdmittedClient returns a client through which an app may make any call to service, or nil. A client with admittedBy counts
+// only if one of servers admits it.
+func findAdmittedClient(st *state.State, service *intent.Object, app appName, servers []intent.Path) *intent.Object {
 	for client := range st.List(intent.KindClient, service.Path) {
-		if appOfClient(client) == app && len(topology.RulesOfClient(st, client.Path, v1.Allow)) > 0 {
+		isAdmitted := client.ClientSpec().AdmittedBy == nil || len(topology.Admitting(st, client, servers)) > 0
+		if appOfClient(client) == app && isAdmitted && len(topology.RulesOfClient(st, client.Path, v1.Allow)) > 0 {
 			return client
 		}
 	}
@@ -180,15 +186,13 @@ func matchSentCall(st *state.State, service *intent.Object, cluster intent.Path,
 	if !isNamed || !hasPort(service, c.Port) {
 		return nil
 	}
-	if findAdmittedClient(st, service, c.client) == nil && !admitsUndeclared(st, service, c.client) {
+	servers := calledServers(topology.VisibilityOf(st, service), cluster, instance)
+	if findAdmittedClient(st, service, c.client, servers) == nil && !admitsUndeclared(st, service, c.client) {
 		return nil
 	}
 	c.service = service.Path
 	c.port = c.Port
-	return &changedCall{
-		failedCall: c, otherEnd: withInstance(topology.VisibilityOf(st, service).ServersFor(cluster), instance),
-		callers: topology.ClustersOfApp(st, c.client.group, c.client.name),
-	}
+	return &changedCall{failedCall: c, otherEnd: servers, callers: topology.ClustersOfApp(st, c.client.group, c.client.name)}
 }
 
 func matchReceivedCall(st *state.State, service *intent.Object, cluster intent.Path, c failedCall) *changedCall {

@@ -100,7 +100,8 @@ func newStore(t testing.TB, change func(*intents)) *fleettest.MemoryStore {
 	}
 	m, in := fleettest.NewMemoryStore(), fleettest.ServicePath(0, 0)
 	m.MustApply(t, slices.Concat(
-		[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), i.server), fleettest.PutOp(t, fleettest.ClusterPath(1), i.client)},
+		[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), i.server)},
+		[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(1), i.client, "tier", "center")},
 		fleettest.GroupOps(t, 0, i.group),
 		[]intent.Op{fleettest.PutOp(t, in, i.service), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec())}, i.more)...)
 	return m

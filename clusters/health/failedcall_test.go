@@ -100,6 +100,14 @@ func TestFailedCalls(t *testing.T) {
 	virtualAddress := func(e *evidence) {
 		e.client.FailedCalls = persistent(intent.FailedCallKey{Reporter: clientPods, Reason: "NoConnection", Address: newStore(t, tcp).State().VIP(global).V4.String(), Port: 9})
 	}
+	sites := func(i *intents) {
+		tcp(i)
+		i.service.PerClusterNames, i.service.Centers = true, map[string]string{"tier": "center"}
+	}
+	siteAddress := func(e *evidence) {
+		address := newStore(t, sites).State().InstanceAddress(global, fleettest.ClusterPath(0)).V4.String()
+		e.client.FailedCalls = persistent(intent.FailedCallKey{Reporter: clientPods, Reason: "NoConnection", Address: address, Port: 8080})
+	}
 
 	checkEvidence(t, "testdata/failedcalls.txt", []evidenceCase{
 		{"a TCP port is named http, and its calls are not HTTP", tcp, notHTTP},
@@ -124,6 +132,9 @@ func TestFailedCalls(t *testing.T) {
 			"a per-cluster name", func(i *intents) { i.service.PerClusterNames = true },
 			sent("NoConnection", "c0."+fleettest.ClusterPath(0).Segment(2)+"."+global, 8080),
 		},
+		{"the address of a per-cluster name", sites, siteAddress},
+		{"the same while that site is switched off", sites, with(siteAddress, func(e *evidence) { e.serverAge = -time.Hour })},
+		{"the shared name of a service that no center runs", sites, sent("NoConnection", global, 8080)},
 		{"an undeclared port", nil, sent("NoRoute", global, 9090)},
 		{"a host outside the mesh", nil, sent("NoConnection", "svc0.shop.example", 8080)},
 		{"the server's gateway has no ready pod", nil, with(noEndpoint, func(e *evidence) { e.server.Kubernetes.Workloads[0].HasReadyPod = false })},

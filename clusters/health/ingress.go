@@ -111,8 +111,12 @@ func (e *checks) checkIngressCertificate(st *state.State, w *workload, service *
 		return
 	}
 	fix := "Check that the agent or the installer has created the Secret in namespace " + namespace + "."
-	if secret := service.ServiceSpec().Certificates().CredentialName; secret != "" {
-		fix = "Create the TLS Secret " + secret + " in the gateway's namespace, " + namespace + "."
+	switch c := service.ServiceSpec().Certificates(); {
+	case c.RequireClientCertificate:
+		fix = fmt.Sprintf("Create the TLS Secret %s, and the Secret %s with the clients' CA as ca.crt, in the gateway's namespace, %s.",
+			c.CredentialName, v1.ClientCASecret(c.CredentialName), namespace)
+	case c.CredentialName != "":
+		fix = "Create the TLS Secret " + c.CredentialName + " in the gateway's namespace, " + namespace + "."
 	}
 	e.add(response.LevelError, checkIngress, w, fix,
 		"The ingress gateway has no certificate for %s, so it resets all connections to that host.", host)

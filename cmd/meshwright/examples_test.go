@@ -26,7 +26,6 @@ var exampleFindings = map[string][]string{
 	"docs/tasks/expose.md":        {"[OutsideCallersUnrestricted service/shop/prod/catalog]"},
 	"docs/tasks/projects.md":      {"[GrantExceeded group/games/prod]"},
 	"docs/tasks/pull-requests.md": {"[AppNotPlaced client/shop/prod/cart/fronted]", "[ClientIdentifiedByNamespace client/shop/staging/cart/kiosk]"},
-	"docs/tutorial/shops.md":      {"[ClientOutOfScope client/retail/prod/prices/till]"},
 	"docs/tasks/light-shop.md": {
 		"these apps need sidecars",
 		"cluster dc not found in the files", // a hidden command creates the cluster

@@ -130,7 +130,7 @@ const (
 // An east-west gateway can't read the calls that it forwards, so it can't ask callers to reconnect. A terminating gateway
 // must instead outlive their HTTP connections, and the last call on each connection.
 const (
-	gatewayDrainTime   = generate.MaxConnectionAge + 15*time.Second
+	gatewayDrainTime   = generate.DefaultMaxConnectionAge + 15*time.Second
 	gatewayGracePeriod = gatewayDrainTime + 5*time.Second
 )
 

@@ -132,7 +132,7 @@ func newBox(n *response.TrafficNode) box {
 // add appends a call's service and rules to the label. A rule that applies on several clusters is listed once.
 func (a *arrow) add(c *response.Call, from, to box) {
 	service := describeService(c, from, to)
-	var ends, rules []string
+	var limits, rules []string
 	var works, fails, isUncertain bool
 	isEvaluated := true
 	for _, w := range c.Ways {
@@ -141,8 +141,11 @@ func (a *arrow) add(c *response.Call, from, to box) {
 			works = works || o.IsPassable()
 			fails = fails || o.Verdict == response.VerdictRefused
 			isUncertain = isUncertain || (o.Verdict == response.VerdictUnknown && !o.IsPassable())
-			if end := "until " + string(o.Until); o.Until != "" && !slices.Contains(ends, end) {
-				ends = append(ends, end)
+			if end := "until " + string(o.Until); o.Until != "" && !slices.Contains(limits, end) {
+				limits = append(limits, end)
+			}
+			if only := "only to " + o.AdmittedBy; o.AdmittedBy != "" && !slices.Contains(limits, only) {
+				limits = append(limits, only)
 			}
 		}
 		for _, access := range w.Access {
@@ -160,7 +163,7 @@ func (a *arrow) add(c *response.Call, from, to box) {
 		}
 	}
 
-	lines := append([]string{service}, ends...) // a long label loses its last lines
+	lines := append([]string{service}, limits...) // a long label loses its last lines
 	for _, rule := range rules {
 		lines = append(lines, abbrev.Width(rule, maxRuleWidth))
 	}
@@ -174,8 +177,8 @@ func (a *arrow) add(c *response.Call, from, to box) {
 	case isUncertain:
 		lines[0] += " unknown"
 	}
-	// Calls by a per-cluster name are always unknown, and share their arrow with the calls to the global name.
-	if !strings.HasPrefix(c.Host, response.AnyInstance) {
+	// Calls by a per-cluster name are seldom traced, and share their arrow with the calls to the global name.
+	if works || !strings.HasPrefix(c.Host, response.AnyInstance) {
 		a.works = a.works || works
 		a.fails = a.fails || fails
 		a.isUncertain = a.isUncertain || isUncertain

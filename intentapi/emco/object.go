@@ -109,6 +109,7 @@ func (w *Write) decodeObject(body any, isNameInBody bool) error {
 	w.aliases["/spec/labels"] = "/spec/appLabel"
 	w.isClusterRecord = kind == intent.KindCluster
 	w.isInbound = kind == intent.KindService
+	w.isClient = kind == intent.KindClient
 	w.Object.Normalize()
 	return nil
 }

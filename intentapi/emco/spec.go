@@ -131,3 +131,15 @@ func parseAppLabel(text string, spec *field.Violations) map[string]string {
 	}
 	return labels
 }
+
+// withStoredAdmittedBy returns client with the admittedBy of stored, which may be nil, unless client has its own. EMCO's callers don't
+// know the field, and no confirmation would stop them from admitting the client everywhere.
+func withStoredAdmittedBy(stored, client *intent.Object) (*intent.Object, error) {
+	if stored == nil || stored.ClientSpec().AdmittedBy == nil || client.ClientSpec().AdmittedBy != nil {
+		return client, nil
+	}
+	next, spec := *client, *client.ClientSpec()
+	spec.AdmittedBy = stored.ClientSpec().AdmittedBy
+	next.Spec = &spec
+	return &next, next.Validate()
+}

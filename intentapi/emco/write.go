@@ -26,6 +26,7 @@ type Write struct {
 	keepsPlacements bool // see [mergeGroup]
 	isClusterRecord bool // the object is a cluster record in EMCO's format
 	isInbound       bool // the object is a service in EMCO's format
+	isClient        bool // the object is a client in EMCO's format
 	aliases         aliasNames
 	nameFault       string
 	specFaults      []field.Violation // the invalid values that the object can't express
@@ -211,6 +212,8 @@ func Resolve(st *state.State, writes []*Write) (ops []intent.Op, warnings []warn
 		switch {
 		case w.isInbound:
 			op.Object, err = withOtherHosts(st, v.get(op.Path), withAnyTargetPorts(v.get(op.Path), op.Object))
+		case w.isClient:
+			op.Object, err = withStoredAdmittedBy(v.get(op.Path), op.Object)
 		case w.update != nil:
 			op.Object, more, err = w.update(v.get(op.Path), v)
 		}

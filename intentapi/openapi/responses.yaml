@@ -711,6 +711,9 @@ CallerAccess:
     until:
       type: string
       description: The time at which the deciding client's access will end, if the caller may read that client.
+    admittedBy:
+      type: string
+      description: A description of the only clusters that admit the deciding client, if the caller may read that client.
     pending:
       $ref: '#/components/schemas/Outcome'
       description: The outcome after the pending changes, if it differs.
@@ -756,6 +759,9 @@ CallerPeriod:
     until:
       type: string
       description: The time at which the deciding client's access will end, if the caller may read that client.
+    admittedBy:
+      type: string
+      description: A description of the only clusters that admit the deciding client, if the caller may read that client.
     gained:
       $ref: '#/components/schemas/Moment'
       description: When the access began; omitted if it existed at `from`.
@@ -865,6 +871,7 @@ Cause:
     - UnknownName
     - UndeclaredPort
     - OutOfScope
+    - NotAdmitted
     - SidecarScope
     - NoGateway
     - NoGatewayRoute
@@ -937,6 +944,8 @@ Cause:
     - `UndeclaredPort`: an external host has a virtual address, and no external service declares the port.
 
     - `OutOfScope`: no instance is in the service's scope.
+
+    - `NotAdmitted`: the client's admittedBy excludes the serving cluster.
 
     - `SidecarScope`: the client proxy's Sidecar resource excludes the service.
 
@@ -1140,6 +1149,9 @@ ClusterOutcome:
     until:
       type: string
       description: The time at which the deciding client's access will end, if the caller may read that client.
+    admittedBy:
+      type: string
+      description: A description of the only clusters that admit the deciding client, if the caller may read that client.
   additionalProperties: false
   type: object
   required:
@@ -1406,6 +1418,9 @@ DeclaredCall:
     until:
       type: string
       description: The time at which the deciding client's access will end, if the caller may read that client.
+    admittedBy:
+      type: string
+      description: A description of the only clusters that admit the deciding client, if the caller may read that client.
     pending:
       $ref: '#/components/schemas/Outcome'
       description: The outcome after the pending changes, if it differs.
@@ -1769,6 +1784,9 @@ Explanation:
     until:
       type: string
       description: The time at which the deciding client's access will end, if the caller may read that client.
+    admittedBy:
+      type: string
+      description: A description of the only clusters that admit the deciding client, if the caller may read that client.
     callers:
       items:
         $ref: '#/components/schemas/CallerAccess'
@@ -2518,6 +2536,9 @@ Hop:
     until:
       type: string
       description: The time at which the deciding client's access will end, if the caller may read that client.
+    admittedBy:
+      type: string
+      description: A description of the only clusters that admit the deciding client, if the caller may read that client.
     probe:
       $ref: '#/components/schemas/Probe'
       description: An agent's attempt to use the hop. A success proves neither that a policy allows the call nor that the app responds.
@@ -3094,6 +3115,9 @@ Outcome:
     until:
       type: string
       description: The time at which the deciding client's access will end, if the caller may read that client.
+    admittedBy:
+      type: string
+      description: A description of the only clusters that admit the deciding client, if the caller may read that client.
   additionalProperties: false
   type: object
   required:
@@ -3179,6 +3203,9 @@ PendingCall:
     until:
       type: string
       description: The time at which the deciding client's access will end, if the caller may read that client.
+    admittedBy:
+      type: string
+      description: A description of the only clusters that admit the deciding client, if the caller may read that client.
     hops:
       items:
         $ref: '#/components/schemas/Hop'

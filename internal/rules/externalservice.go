@@ -36,6 +36,6 @@ func (tx *txn) checkExternalService(o *intent.Object) error {
 			at.Add("host %q is the Kubernetes name of %s: add the app as a client of that service instead", host, document.Mention(other))
 		}
 	}
-	tx.checkAddresses(spec.Endpoints, v.In("spec").In("endpoints"))
+	tx.checkAddresses(o, v.In("spec").In("endpoints"))
 	return tx.checkConflicts(o, &v)
 }

@@ -61,6 +61,12 @@ func (tx *txn) checkQuotas(isRevocation bool) error {
 			"the last %d virtual addresses in %s are reserved for admins: delete some intents, or ask an admin for a larger range",
 			size/adminsPartOfVIPs, tx.next.Settings().VIPv4)
 	}
+	const tenantsBlocks = state.MaxBlocks - state.MaxBlocks/adminsPartOfVIPs
+	if used := usedBlocks(tx.next); used > tenantsBlocks && used > usedBlocks(tx.base) {
+		return intent.Errorf(intent.Invalid,
+			"the hub has %d services with perClusterNames and a TCP or TLS port, and only admins may add more: delete one, or ask an admin",
+			tenantsBlocks)
+	}
 	return nil
 }
 

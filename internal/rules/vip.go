@@ -31,7 +31,10 @@ func (tx *txn) allocateVIPs() (intent.Path, error) {
 		tx.setVIP(host, vip)
 	}
 	tx.shareVIPs()
-	return "", nil
+	if p, err := tx.claimBlocks(paths); err != nil {
+		return p, err
+	}
+	return tx.numberClusters()
 }
 
 // pathsWithHosts returns the objects whose hosts may have changed, in path order. A default global name

@@ -34,6 +34,8 @@ type Outcome struct {
 	Objects []StoredObject `json:"objects,omitempty"` // an object without a body is deleted
 	VIPs    []StoredVIP    `json:"vips,omitempty"`    // a zero VIP releases the host's addresses
 
+	Offsets []InstanceOffset `json:"instanceOffsets,omitempty"`
+
 	ResetClusters []intent.Path              `json:"resetClusters,omitempty"` // clusters whose status is deleted
 	Tombstones    []Tombstone                `json:"tombstones,omitempty"`
 	Registration  *intent.RegistrationStatus `json:"registration,omitempty"`
@@ -206,6 +208,9 @@ func (tx *Txn) apply(o *Outcome) (Result, error) {
 	}
 	for _, v := range o.VIPs {
 		tx.SetVIP(v.Host, v.VIP)
+	}
+	for _, offset := range o.Offsets {
+		tx.setOffset(offset)
 	}
 	for _, cluster := range o.ResetClusters {
 		tx.resetStatus(cluster)

@@ -52,6 +52,8 @@ func hashKey[Space, Name ~string](space Space, name Name) uint64 {
 const (
 	objectSpace       = "/object"
 	addressSpace      = "/address"
+	offsetSpace       = "/offset"
+	offsetOwnerSpace  = "/offsetowner"
 	tombstoneSpace    = "/tombstone"
 	registrationSpace = "/registration"
 	leaseSpace        = "/lease"

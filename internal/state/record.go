@@ -30,6 +30,7 @@ type Record struct {
 	Header       *Header                    `json:"header,omitempty"`
 	Object       *ObjectRecord              `json:"object,omitempty"`
 	VIP          *StoredVIP                 `json:"vip,omitempty"`
+	Offset       *InstanceOffset            `json:"instanceOffset,omitempty"`
 	Status       *intent.ClusterStatus      `json:"status,omitempty"`
 	Receipt      *Receipt                   `json:"receipt,omitempty"`
 	Tombstone    *Tombstone                 `json:"tombstone,omitempty"`
@@ -170,6 +171,7 @@ func (s *State) Records() iter.Seq[Record] {
 
 		registrationRecord := func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Registration: c} }
 		_ = yieldTree(s.vips, yield, func(host string, vip v1.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
+			yieldTree(s.offsets, yield, func(owner string, n uint32) Record { return Record{Offset: &InstanceOffset{owner, n}} }) &&
 			yieldTree(s.statuses, yield, func(_ intent.Path, c intent.ClusterStatus) Record { return Record{Status: &c} }) &&
 			yieldTree(s.registrations, yield, registrationRecord) &&
 			yieldTree(s.tombstones, yield, func(_ intent.Path, t Tombstone) Record { return Record{Tombstone: &t} }) &&
@@ -285,6 +287,9 @@ func (s *State) add(r Record) error {
 		for _, key := range vipKeys(r.VIP.VIP, r.VIP.Host) {
 			open(s.index).Set(key, intent.Path(r.VIP.Host))
 		}
+	case r.Offset != nil:
+		open(s.offsets).Load(r.Offset.Owner, r.Offset.Offset)
+		open(s.offsetOwners).Set(uint64(r.Offset.Offset), r.Offset.Owner)
 	case r.Status != nil:
 		open(s.statuses).Set(r.Status.Cluster, *r.Status)
 	case r.Tombstone != nil:

@@ -33,6 +33,8 @@ type State struct {
 	objects       [24]tree[intent.Path, *intent.Object]   // in the order of AllKinds
 	index         tree[string, intent.Path]               // see index.go
 	vips          tree[string, v1.VIP]                    // by global host
+	offsets       tree[string, uint32]                    // see instanceaddress.go
+	offsetOwners  tree[uint64, string]                    // the inverse of offsets
 	statuses      tree[intent.Path, intent.ClusterStatus] // by cluster
 	byID          tree[string, numberedReceipt]           // receipts, by tenant and ID
 	bySeq         tree[string, string]                    // their keys in byID, by tenant and age
@@ -75,6 +77,8 @@ func New() *State {
 		copying:       &sync.Mutex{},
 		index:         newTree[string, intent.Path](treeDegree),
 		vips:          newTree[string, v1.VIP](0),
+		offsets:       newTree[string, uint32](0),
+		offsetOwners:  newTree[uint64, string](0),
 		statuses:      newTree[intent.Path, intent.ClusterStatus](0),
 		byID:          newTree[string, numberedReceipt](0),
 		bySeq:         newTree[string, string](0),

@@ -47,7 +47,7 @@ func (tx *Txn) Fork(backup *State) {
 	fork := &Fork{Timeline: tx.next.timeline}
 	for r := range backup.ForBackup().Records() {
 		switch {
-		case r.Object != nil, r.VIP != nil, r.Lease != nil:
+		case r.Object != nil, r.VIP != nil, r.Offset != nil, r.Lease != nil:
 		case r.HistoryEntry != nil && !tx.base.history.isEmpty():
 		default:
 			fork.Records = append(fork.Records, r)

@@ -31,5 +31,17 @@ func servicesWithChangedPatterns(old, next *state.State, changes []state.Change)
 			services = append(services, client.Path.Service())
 		}
 	}
+	for service := range topology.ServicesWithCenters(next) {
+		for _, part := range topology.IntentsOfService(next, service) {
+			previous := old.Get(part.Path)
+			if previous != nil && plan.IsExposedByAny(next, part) && !reflect.DeepEqual(ingressPatterns(old, previous), ingressPatterns(next, part)) {
+				services = append(services, part.Path)
+			}
+		}
+	}
 	return services
+}
+
+func ingressPatterns(st *state.State, service *intent.Object) []intent.DomainPattern {
+	return topology.VisibilityOf(st, service).IngressPatterns()
 }

@@ -272,17 +272,8 @@ func sources(callers *plan.Callers, trustDomain string) (out []source) {
 	if len(exact) > 0 {
 		out = append(out, source{principals: principals(exact)})
 	}
-	// A principal can contain only one wildcard, so a separate condition matches the identity's prefix. The
-	// exclusions may include this cluster, because its own callers are already listed as exact identities.
-	for _, pattern := range callers.Patterns {
-		if len(patterns) > 0 {
-			prefix := v1.Condition{Key: "source.principal", Values: []string{pattern.Prefix + "*"}}
-			out = append(out, source{
-				principals:    principals(patterns),
-				notPrincipals: prefixMatches(pattern.Excluded),
-				when:          []v1.Condition{prefix},
-			})
-		}
+	for _, pattern := range callers.Patterns { // its exclusions may include this cluster, whose own callers are listed
+		out = append(out, prefixSources(pattern, patterns)...)
 	}
 	if r := callers.Remote; r != nil {
 		sni := v1.Condition{Key: "connection.sni", Values: gatewaySNIs(r.Hosts)}
@@ -297,6 +288,30 @@ func sources(callers *plan.Callers, trustDomain string) (out []source) {
 	}
 	if callers.Addresses != nil {
 		out = append(out, addressSource(callers.Addresses))
+	}
+	return out
+}
+
+// prefixSources returns the sources that match identities in the trust domains of pattern. A principal can contain only one wildcard,
+// so a separate condition matches the identity's prefix.
+func prefixSources(pattern intent.DomainPattern, identities []plan.Identity) (out []source) {
+	accounts := source{
+		notPrincipals: prefixMatches(pattern.Excluded),
+		when:          []v1.Condition{{Key: "source.principal", Values: []string{pattern.Prefix + "*"}}},
+	}
+	namespaces := accounts
+	for _, id := range identities {
+		if id.ServiceAccount == plan.AnyAccount {
+			namespaces.namespaces = append(namespaces.namespaces, id.Namespace)
+		} else {
+			accounts.principals = append(accounts.principals, id.String())
+		}
+	}
+
+	for _, s := range []source{accounts, namespaces} {
+		if len(s.principals)+len(s.namespaces) > 0 {
+			out = append(out, s)
+		}
 	}
 	return out
 }

@@ -186,6 +186,12 @@ func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []in
 	return "{cluster}.{provider}." + r.Host, servers
 }
 
+// HasOnlyPerClusterNames reports whether caller is in a center, and no center serves the shared name for its namespace.
+func (r *CallerRoutes) HasOnlyPerClusterNames(caller Caller) bool {
+	p := r.plan
+	return p.visibility.HasCenters() && !p.IsLocal && len(p.Instances) > 0 && len(p.balancedFor(caller.Namespace)) == 0
+}
+
 // HasServiceInAggregate returns [Service.HasServiceInAggregate] for the callers' cluster.
 func (r *CallerRoutes) HasServiceInAggregate() bool { return r.plan.HasServiceInAggregate() }
 

@@ -216,11 +216,6 @@ func IsOutsideRule(r AccessRule) bool {
 	return slices.ContainsFunc(r.Scopes[0].Conditions, func(c v1.Condition) bool { return c.Key == remoteIPKey })
 }
 
-// ingressCallers returns a Callers value that matches the ingress gateways.
-func ingressCallers(p *service) Callers {
-	return Callers{Identities: addRemoteIngresses(p, gatewayIdentities(p.ownTrustDomain(), p.clusterSpec.GatewaysOf(v1.Ingress)))}
-}
-
 // ingressPolicies returns the policy that lets the ingress gateways call the exposed ports of a service that
 // restricts its callers. The policy omits the HTTP ports that accept only the clients' CIDRs, which
 // outsideRules covers.

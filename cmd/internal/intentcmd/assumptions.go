@@ -175,6 +175,9 @@ func (a *assumptions) needClient(client intent.Path, spec *intent.ClientSpec) {
 		a.assumed[group] = true
 	}
 	a.needApp(group, spec.App)
+	if spec.AdmittedBy != nil {
+		a.needClusters(spec.AdmittedBy.Clusters...)
+	}
 }
 
 // needApp records that the group's stand-in, if there is one, must place the app.
@@ -283,7 +286,8 @@ func (a *assumptions) realClusters(clusters []intent.Path) []intent.Path {
 // mayCauseProblem reports whether an intent's problem might be an artifact of a stand-in cluster.
 func (a *assumptions) mayCauseProblem(w lint.Warning) bool {
 	affectsOnlyStandIns := len(w.Clusters) > 0 && len(a.realClusters(w.Clusters)) == 0
-	return affectsOnlyStandIns || a.clusters[w.Cluster]
+	needsFleet := w.Name == warning.NoClusterSelected && a.lacksFleet // stand-ins don't have the labels of real clusters
+	return affectsOnlyStandIns || needsFleet || a.clusters[w.Cluster]
 }
 
 // mayCauseWarning reports whether a warning from the write pipeline might be an artifact of a stand-in.

@@ -79,8 +79,8 @@ func oneLine(message string) string { return cleanLine(strings.ReplaceAll(messag
 
 // lenientWarnings are never errors, so that a pipeline doesn't hold up a revocation.
 var lenientWarnings = []warning.Name{
-	// These follow from revoking the last client or rule.
-	warning.NoClients, warning.AllowRuleDenied,
+	// These follow from revoking the last client or rule, or a client's access to some clusters.
+	warning.NoClients, warning.AllowRuleDenied, warning.ClientSharesRoutes,
 
 	// These may be in order, and the documents can't show that: most pods have no peers, and the hub doesn't see their proxyMetadata.
 	warning.IdleTimeoutCapped, warning.PeersRefused,

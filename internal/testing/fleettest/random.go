@@ -158,6 +158,9 @@ func (b *FleetBuilder) children(p intent.Path, spec *v1.ServiceSpec) {
 		if canEnd := !b.hasAmbient && spec.HasSidecar() && spec.RestrictsCallers(); !canEnd {
 			filled.Until = ""
 		}
+		if !spec.HasSidecar() || !spec.RestrictsCallers() {
+			filled.AdmittedBy = nil
+		}
 		b.put(client, filled, nil)
 		for _, name := range b.some("client rules", "x", "y") {
 			rule := client + "/rules/" + intent.Path(name)

@@ -24,6 +24,7 @@ func (c *comparison) accessNotes() (out []string) {
 			continue
 		}
 		out = append(out, c.exposureNotes(path)...)
+		out = append(out, c.admittingNotes(path)...)
 		out = append(out, c.endNotes(path)...)
 
 		before, after := EnforcedService(old, path), EnforcedService(next, path)

@@ -244,6 +244,10 @@ func explainUnlistedClient(key traffic.CallKey, before, after *traffic.Builder) 
 		return "the service now belongs to app " + spec.App
 	case key.Identity != "" && !slices.ContainsFunc(clients, hasIdentity):
 		return identityHasChanged
+	case after.Call(byName(key)) != nil:
+		return "no center serves this name"
+	case strings.HasPrefix(key.Host, response.AnyInstance) && slices.ContainsFunc(clients, isLimited):
+		return "no cluster in the client's admittedBy has such a name"
 	}
 	return "the intents no longer declare this call"
 }

@@ -110,8 +110,8 @@ func (c *comparison) evaluateCallsAtRisk(ctx context.Context) (tooLarge sets.Set
 	for _, path := range c.units {
 		unit := c.before.State.Get(path)
 		existing.Insert(clusterclass.CalleeOf(unit))
-		if unit != nil && path.Kind() == intent.KindService && unit.ServiceSpec().IsExposed() {
-			atRisk.Insert(clusterclass.CalleeOf(unit)) // a call from outside disappears instead of failing
+		if unit != nil && path.Kind() == intent.KindService && (unit.ServiceSpec().IsExposed() || mayLackSharedName(c.after.State, path)) {
+			atRisk.Insert(clusterclass.CalleeOf(unit)) // such a call disappears instead of failing
 		}
 	}
 
@@ -124,6 +124,15 @@ func (c *comparison) evaluateCallsAtRisk(ctx context.Context) (tooLarge sets.Set
 		}
 	}
 	return tooLarge.Union(addCallsTo(ctx, c.before, c.units, atRisk)), ctx.Err()
+}
+
+// mayLackSharedName reports whether some centers may call a service only by its per-cluster names.
+func mayLackSharedName(st *state.State, path intent.Path) bool {
+	if st.Get(path) == nil {
+		return false
+	}
+	visibility := topology.VisibilityOf(st, st.Get(path))
+	return slices.ContainsFunc(visibility.Centers(), visibility.HasPerClusterNames)
 }
 
 // addCallsTo collects the calls of the units whose callee is in callees, until ctx is done. It returns the units that
@@ -243,6 +252,10 @@ func (c *comparison) lostCall(
 		}, true
 	}
 
+	if lost, isLost := c.lostSharedName(key, cluster); isLost {
+		return lost, true
+	}
+
 	isDelivered := func(k traffic.CallKey) bool { return traffic.Delivers(waysOf(c.after, k)[cluster]) }
 	isStillDeclared := len(successors) > 0
 	if !isStillDeclared || slices.ContainsFunc(successors, isDelivered) {
@@ -259,6 +272,8 @@ func (c *comparison) lostCall(
 	case !isFromMesh(from):
 		return LostCall{}, false
 	case unit.Kind() != intent.KindService:
+	case isLimited(next.Get(call.Caller.Client)) && c.changesRules(unit, &from):
+		return LostCall{}, false
 	case from.Kind == response.NodeGateway && len(way.Routes) == 0: // the cluster has lost its gateway
 	case len(way.Routes) == 0: // the problems in the graph may name other tenants' intents
 		routes := plan.RoutesFrom(next, unit, record)
@@ -270,16 +285,47 @@ func (c *comparison) lostCall(
 
 	lost = LostCall{
 		Declaration: cmp.Or(call.Caller.Client, unit.Path),
-		Caller:      from.Name,
+		Caller:      callerName(from, unit),
 		Outcome:     " to " + successors[0].Host + " would fail",
-	}
-	if from.Kind == response.NodeApp && from.Group.Project() != unit.Path.Project() {
-		lost.Caller = from.Title()
 	}
 	if len(reasons) > 0 {
 		lost.Outcome += ": " + strings.Join(reasons, "; ")
 	}
 	return lost, true
+}
+
+// lostSharedName reports whether a client on cluster keeps only the per-cluster names of a service that it has called by its shared name.
+func (c *comparison) lostSharedName(key traffic.CallKey, cluster string) (lost LostCall, isLost bool) {
+	named := byName(key)
+	_, hasSharedName := waysOf(c.after, key)[cluster]
+	_, hasNames := waysOf(c.after, named)[cluster]
+	from := c.before.Node(key.From)
+	if hasSharedName || !hasNames || !isFromMesh(from) {
+		return LostCall{}, false
+	}
+	call := c.after.Call(named)
+	if isLimited(c.after.State.Get(call.Caller.Client)) && c.changesRules(call.Unit, &from) {
+		return LostCall{}, false
+	}
+	return LostCall{
+		Declaration: call.Caller.Client,
+		Caller:      callerName(from, call.Unit),
+		Outcome:     " to " + key.Host + " would fail: no center serves that name, so only " + named.Host + " would remain",
+	}, true
+}
+
+// byName returns the key of the same call by the service's per-cluster names.
+func byName(key traffic.CallKey) traffic.CallKey {
+	key.Host = response.AnyInstance + key.Host
+	return key
+}
+
+// callerName names a caller for the owner of unit.
+func callerName(from response.TrafficNode, unit *intent.Object) string {
+	if from.Kind == response.NodeApp && from.Group.Project() != unit.Path.Project() {
+		return from.Title()
+	}
+	return from.Name
 }
 
 // changesRules reports whether the change edits the clients of service that declare app, or starts to enforce

@@ -79,7 +79,7 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 	}
 	visibility := topology.VisibilityOf(st, service)
 	servers := topology.ServerClusters(st, service)
-	if !visibility.Scope().IsShared() { // every server cluster has the same callers, apart from itself, so checking two is enough
+	if visibility.HasUniformCallers() { // every server cluster has the same callers, apart from itself, so checking two is enough
 		servers = servers[:min(2, len(servers))]
 	}
 	for client := range st.List(intent.KindClient, service.Path) {

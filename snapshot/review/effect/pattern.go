@@ -43,7 +43,7 @@ func principalPatterns(st *state.State, service, cluster intent.Path) (out []pri
 		return nil
 	}
 	for o := range st.List(intent.KindClient, service) {
-		if !topology.MayHavePatterns(st, o) {
+		if !topology.MayHavePatterns(st, o) || !topology.IsAdmittedBy(st, o.ClientSpec(), cluster) {
 			continue
 		}
 		client := plan.NewClient(st, o)
@@ -55,6 +55,25 @@ func principalPatterns(st *state.State, service, cluster intent.Path) (out []pri
 			}
 			out = append(out, principalPattern{strings.Join(principals, " and "), pattern.Excluded})
 		}
+	}
+	return append(out, ingressPatterns(st, st.Get(service), cluster)...)
+}
+
+// ingressPatterns returns the patterns by which a center admits the ingress gateways of the service's other clusters.
+func ingressPatterns(st *state.State, service *intent.Object, cluster intent.Path) (out []principalPattern) {
+	if !service.ServiceSpec().IsExposed() || !topology.VisibilityOf(st, service).IsCenter(cluster) {
+		return nil
+	}
+	gateways := plan.IngressCallers(st, service, st.Get(cluster))
+	for _, pattern := range gateways.Patterns {
+		var principals []string
+		for _, id := range gateways.Identities {
+			if id.TrustDomain == plan.PatternTrustDomain {
+				id.TrustDomain = pattern.Prefix + "*"
+				principals = append(principals, id.String())
+			}
+		}
+		out = append(out, principalPattern{strings.Join(principals, " and "), pattern.Excluded})
 	}
 	return out
 }

@@ -36,8 +36,8 @@ func (c *comparison) endNotes(p intent.Path) (out []string) {
 			continue
 		}
 
-		unable := c.unableToEnd(next, p)
-		if until == was && len(sorted.Without(unable, c.unableToEnd(old, p))) == 0 {
+		unable := c.unableToEnd(next, client.Path)
+		if until == was && len(sorted.Without(unable, c.unableToEnd(old, client.Path))) == 0 {
 			continue
 		}
 		if len(unable) > 0 {
@@ -49,9 +49,9 @@ func (c *comparison) endNotes(p intent.Path) (out []string) {
 	return out
 }
 
-// unableToEnd returns the visible clusters of the service at p on which only an update from the hub ends a client's access.
-func (c *comparison) unableToEnd(st *state.State, p intent.Path) []intent.Path {
-	return slices.DeleteFunc(slices.Clone(topology.ServerClusters(st, st.Get(p))), func(cluster intent.Path) bool {
-		return st.EndsAccessOffline(cluster) || !c.after.CanSee(cluster, p)
+// unableToEnd returns the visible clusters on which only an update from the hub ends the access of a client.
+func (c *comparison) unableToEnd(st *state.State, client intent.Path) []intent.Path {
+	return slices.DeleteFunc(slices.Clone(topology.AdmittingServers(st, st.Get(client))), func(cluster intent.Path) bool {
+		return st.EndsAccessOffline(cluster) || !c.after.CanSee(cluster, client.Service())
 	})
 }

@@ -96,7 +96,7 @@ var kinds = map[resource.TypeID]kind{
 	},
 	resource.Gateway: {
 		fields: join(free("selector"), below("servers", with(serverHost, "hosts"), with(credential, "tls.credentialName"),
-			free("port tls.mode"))),
+			with(generated, "tls.caCertCredentialName"), free("port tls.mode"))),
 		checkWhole: checkServerPorts, isScoped: selectsGateway, isGeneratedOnly: true,
 	},
 	resource.VirtualService: {

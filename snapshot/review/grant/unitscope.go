@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -90,6 +91,7 @@ func (s *unitScope) hasHost(host string) bool {
 var placeholders = []netip.Prefix{
 	netip.MustParsePrefix("192.0.0.8/32"),
 	netip.MustParsePrefix("240.0.0.0/8"),
+	state.InstanceAddressesV4,
 	netip.MustParsePrefix("100::/64"),
 }
 

@@ -24,12 +24,20 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		if client == nil {
 			continue
 		}
-		isUnchanged := hadGrant && reflect.DeepEqual(before, after)
+		dropsAdmittedBy := client.ClientSpec().AdmittedBy != nil && next.state.Get(path).ClientSpec().AdmittedBy == nil
+		isUnchanged := hadGrant && reflect.DeepEqual(before, after) && !dropsAdmittedBy
 		if isUnchanged || !slices.Contains(p.services, p.state.Get(path.Service())) {
 			continue
 		}
 
 		name := "client " + path.Name()
+		if dropsAdmittedBy && !next.state.IsInherited(path) {
+			out = append(out, loss{
+				about:   path,
+				opening: name + " could call",
+				closing: " on every cluster of the service (to add a cluster, extend admittedBy)",
+			})
+		}
 		wasRestricted := func() bool {
 			return intent.RestrictsCallers(p.state.Get(path.Service())) && topology.HasAllowList(p.state, client)
 		}

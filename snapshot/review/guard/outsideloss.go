@@ -121,7 +121,7 @@ func (p *protection) routesTo(port int) map[intent.Path]outsideRoute {
 				continue
 			}
 			route := outsideRoute{needsTLS: e.IngressPort == v1.IngressHTTPS}
-			route.needsCertificate = e.IsTerminated() && spec.Certificates().CACertificate != ""
+			route.needsCertificate = e.IsTerminated() && spec.Certificates().IsMutual()
 			if e.Port.Protocol.IsHTTP() {
 				route.prefix = spec.PathPrefix()
 			}

@@ -3,6 +3,8 @@ package guard
 import (
 	"github.com/meshwright/meshwright/api/intent"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/review/effect"
 )
@@ -10,6 +12,9 @@ import (
 // serviceLosses returns the access that services begin to grant implicitly: to their pods' unlisted ports, and to their peers.
 func (p *protection) serviceLosses(next *protection) (out []loss) {
 	for _, before := range p.services {
+		if p.dropsCenters(next, before) {
+			out = append(out, loss{opening: "clusters that are not centers could call", closing: ", because the service would have no centers"})
+		}
 		after := effect.EnforcedService(next.state, before.Path)
 		if after == nil || !intent.RestrictsCallers(before) {
 			continue
@@ -36,6 +41,27 @@ func (p *protection) serviceLosses(next *protection) (out []loss) {
 		}
 	}
 	return out
+}
+
+// dropsCenters reports whether a service loses its centers, and the clients or ingress gateways of more clusters can then call the pods.
+func (p *protection) dropsCenters(next *protection, before *intent.Object) bool {
+	was := topology.VisibilityOf(p.state, before)
+	after := next.state.Get(before.Path)
+	if !was.HasCenters() || after == nil || topology.VisibilityOf(next.state, after).HasCenters() {
+		return false
+	}
+
+	now := topology.VisibilityOf(next.state, after)
+	server := p.record.Path
+	isWider := func(old, current []intent.Path) bool {
+		return len(sorted.Without(current, state.UniteClusters(old, []intent.Path{server}))) > 0
+	}
+	for client := range next.state.List(intent.KindClient, after.Path) {
+		if previous := p.state.Get(client.Path); previous != nil && isWider(was.CallersInScope(previous, server), now.CallersOf(client, server)) {
+			return true
+		}
+	}
+	return after.ServiceSpec().IsExposed() && isWider(was.IngressCallersOf(server), now.IngressCallersOf(server))
 }
 
 // tokenLosses returns the issuers whose tokens the pods begin to accept for any audience.

@@ -32,7 +32,7 @@ func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Pro
 		runsHere := func(c *intent.Object) bool {
 			return topology.IsAppOnCluster(st, intent.ClientGroup(c), c.ClientSpec().App, cluster)
 		}
-		lacksFailover := plan.ServedPlane(st, service, cluster).HasZtunnel() && len(visibility.ServersFor(cluster.Path)) > 1
+		lacksFailover := plan.ServedPlane(st, service, cluster).HasZtunnel() && len(visibility.BalancedServersFor(cluster.Path)) > 1
 		if lacksFailover && slices.ContainsFunc(clients, runsHere) {
 			called = append(called, cluster.Path)
 		}

@@ -174,7 +174,7 @@ func strandedCallers(
 	for _, service := range topology.IntentsOfService(old, previous) {
 		for client := range old.List(intent.KindClient, service.Path) {
 			now := next.Get(client.Path)
-			if now == nil {
+			if now == nil || !topology.IsAdmittedBy(next, now.ClientSpec(), servers[0]) { // a revocation strands nobody
 				continue
 			}
 			before := topology.VisibilityOf(old, previous).CallersOf(client, servers[0])

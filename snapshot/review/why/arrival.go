@@ -51,7 +51,7 @@ func (t *trace) enterPods(
 		if hasWaypoint && mayBeAmbient && isFromSidecar {
 			t.addNote("Sidecars bypass the waypoint, so ambient pods refuse a sidecar's call if any rule needs to inspect the request.")
 		}
-		a.client = t.app.clientIn(s.State, a.service)
+		a.client = t.app.clientAt(s.State, a.service, server)
 		if a.client != nil && id.Account == "" { // the service account may be specified only by a revoked client
 			id.Account = plan.NewClient(s.State, a.client).ServiceAccount
 		}
@@ -166,7 +166,7 @@ func (a *arrival) authorize(q admit.Request) response.Outcome {
 			"the port has path-based rules, so it refuses encoded slashes with status 400")
 	}
 
-	o := a.withEnd(a.explainDecision(&d, d.Request))
+	o := a.withAdmitting(a.withEnd(a.explainDecision(&d, d.Request)))
 	switch {
 	case len(d.Unevaluated) > 0:
 		return unlessUnevaluated(o, d.Unevaluated)

@@ -67,6 +67,7 @@ func ListCallers(ctx context.Context, sources QueryContext, q Question) (*respon
 				return nil, err
 			}
 			s.server = q.Cluster
+			s.names = anyName
 			in.addCallerRows(out, s, &c, classes, rest, absence)
 		}
 	}

@@ -174,7 +174,7 @@ func (x *graphExplainer) classesOf(list *callerList, callee intent.Path) *caller
 func (x *graphExplainer) subjectOf(call *response.Call) *subject {
 	from := x.nodes[call.From]
 	isFromApp := from.Kind == response.NodeApp || from.Kind == response.NodeAnyApp
-	if !isFromApp || strings.HasPrefix(call.Host, response.AnyInstance) {
+	if !isFromApp {
 		return nil
 	}
 
@@ -193,7 +193,15 @@ func (x *graphExplainer) subjectOf(call *response.Call) *subject {
 		app = app.withIdentity(namespace, strings.TrimPrefix(account, plan.AnyAccount))
 	}
 	s.app = app
-	return s
+	if !strings.HasPrefix(call.Host, response.AnyInstance) {
+		return s
+	}
+
+	s.names = perClusterNames
+	if topology.VisibilityOf(s.known, s.service).HasCenters() || areLimited(app.clientsIn(s.known, s.service)) {
+		return s
+	}
+	return nil // thousands of clusters may each call all of the others
 }
 
 // untracedOutcome returns the outcome of calls that a trace can't follow, such as calls from outside the mesh.

@@ -42,7 +42,7 @@ func (t *trace) followCall(s *traffic.Builder) response.Hop {
 			break
 		}
 	}
-	result := combine(results)
+	result := t.combine(results)
 	rewritesPath := slices.ContainsFunc(d.routes, func(r plan.CallRoute) bool { return r.Spec.RewritesPath() })
 	if result.Cause == response.CauseDependsOnRequest && rewritesPath {
 		result.Message += "; " + wording.SeesRewrittenPath
@@ -116,6 +116,9 @@ func (t *trace) depart(s *traffic.Builder) (d departure) {
 		return t.departToInstance(c, r, who, from)
 	}
 	d.routes = r.OfCaller(who, port)
+	if servers := t.serversByName(c, r, who, len(d.routes) > 0); len(servers) > 0 {
+		return t.departToServers(c, r, from, servers)
+	}
 	if t.kubernetesName != nil {
 		if len(d.routes) > 0 && r.HasNameConflict() {
 			d.routes = nil
@@ -147,7 +150,7 @@ func (t *trace) depart(s *traffic.Builder) (d departure) {
 	c.AddRawRoutes(&way, r, from, host, d.routes)
 	d.unevaluated = way.NotEvaluated
 	if len(d.routes) == 0 {
-		d.name = t.explainNoRoute(c, r, who.Client != "", plane)
+		d.name = t.explainNoRoute(c, r, who)
 		return d
 	}
 	d.name = t.newHop(response.HopName, t.cluster, passes("%s resolves the service as %s", &t.app, host))
@@ -172,12 +175,20 @@ func (t *trace) depart(s *traffic.Builder) (d departure) {
 func (t *trace) departToInstance(c *traffic.ServiceCalls, r *plan.CallerRoutes, who plan.Caller, from applied.Pods) departure {
 	d := departure{table: r}
 	_, servers := r.NamedServers(who)
-	i := slices.IndexFunc(servers, func(server intent.Path) bool { return naming.InstanceHost(server.ClusterName(), r.Host) == t.host })
+	isNamed := func(server intent.Path) bool { return naming.InstanceHost(server.ClusterName(), r.Host) == t.host }
+	i := slices.IndexFunc(servers, isNamed)
+	inScope := c.Visibility.ServersFor(t.cluster)
+	named := slices.IndexFunc(inScope, isNamed)
 	switch {
 	case i < 0 && who.Client == "":
 		o := t.explainUndeclared(c.State, c.Service)
 		o.Message += ", so it has no route to " + t.host
 		d.name = t.newHop(response.HopName, t.cluster, o)
+	case i < 0 && c.Visibility.HasCenters() && !c.Visibility.IsCenter(t.cluster):
+		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, c.Service.Path, "Call "+r.Host+" instead.",
+			"%s has no route for %s, because only the service's centers have per-cluster names", t.cluster.ShortClusterName(), t.host))
+	case i < 0 && named >= 0 && len(admitting(c.State, t.app.clientsIn(c.State, c.Service), inScope[named:named+1])) == 0:
+		d.name = t.newHop(response.HopName, t.cluster, t.notAdmitted(c.State.Get(who.Client), inScope[named].ShortClusterName()))
 	case i < 0:
 		fix := "Name a cluster that runs the service and is in its scope, or call " + r.Host + " instead."
 		d.name = t.newHop(response.HopName, t.cluster,
@@ -216,7 +227,7 @@ func (t *trace) departFromGateway(r *plan.CallerRoutes, isLocal bool) departure 
 }
 
 // explainNoRoute returns the final hop of a call that has no route on the client's cluster.
-func (t *trace) explainNoRoute(c *traffic.ServiceCalls, r *plan.CallerRoutes, isClient bool, plane v1.DataPlane) response.Hop {
+func (t *trace) explainNoRoute(c *traffic.ServiceCalls, r *plan.CallerRoutes, who plan.Caller) response.Hop {
 	service := c.Service.Path
 	app := r.Service.App
 	scope := c.Visibility.Scope()
@@ -232,7 +243,7 @@ func (t *trace) explainNoRoute(c *traffic.ServiceCalls, r *plan.CallerRoutes, is
 			}
 		}
 	}
-	if reason := plan.RemoteCallRejection(c.State, c.Service, c.State.Get(t.cluster), plane); reason != "" {
+	if reason := plan.RemoteCallRejection(c.State, c.Service, c.State.Get(t.cluster), who.Plane); reason != "" {
 		return atRoute(refused(response.CauseNoEndpoints, service, "", "%s", reason))
 	}
 
@@ -244,13 +255,14 @@ func (t *trace) explainNoRoute(c *traffic.ServiceCalls, r *plan.CallerRoutes, is
 	hasGateway := func(server intent.Path) bool {
 		return server == t.cluster || slices.ContainsFunc(c.State.Get(server).ClusterSpec().GatewaysOf(role), hasAddress)
 	}
+	pattern, named := r.NamedServers(who)
 	switch {
 	case len(c.Servers) == 0:
 		return atRoute(refused(response.CauseServiceNotPlaced, service.Group(),
 			t.editFix("Add "+app+" to the group's placements", service.Group()), "app %s is not placed on any cluster", app))
 	case len(servers) == 0:
 		return atRoute(t.outOfScope(c))
-	case !isClient:
+	case who.Client == "":
 		o := t.explainUndeclared(c.State, c.Service)
 		host := r.Host
 		if t.kubernetesName != nil {
@@ -258,6 +270,11 @@ func (t *trace) explainNoRoute(c *traffic.ServiceCalls, r *plan.CallerRoutes, is
 		}
 		o.Message += ", so it has no route to " + host
 		return t.newHop(response.HopName, t.cluster, o)
+	case len(admitting(c.State, t.app.clientsIn(c.State, c.Service), servers)) == 0:
+		return atRoute(t.notAdmitted(c.State.Get(who.Client), "a cluster that runs the service within its scope"))
+	case len(named) > 0:
+		return t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, service, "Call "+pattern+" instead.",
+			"on %s, %s can call the service only by its per-cluster names", t.cluster.ShortClusterName(), &t.app))
 	case !slices.ContainsFunc(servers, hasGateway):
 		fix := t.editFix("Add a gateway with an address to the cluster's gateways", servers[0])
 		return t.newHop(response.HopGateway, t.cluster,
@@ -401,7 +418,7 @@ func (t *trace) followShare(
 			t.nameShare(&t.destinations[len(t.destinations)-1], share)
 
 			switch {
-			case result.Verdict == response.VerdictRefused && slices.Contains(failoverCauses, result.Cause):
+			case t.isExpectedRefusal(result), result.Verdict == response.VerdictRefused && slices.Contains(failoverCauses, result.Cause):
 				down = append(down, result)
 			case isNeeded:
 				up = append(up, result)
@@ -415,9 +432,9 @@ func (t *trace) followShare(
 		}
 	}
 	if len(up) == 0 {
-		return combine(down)
+		return t.combine(down)
 	}
-	return combine(up)
+	return t.combine(up)
 }
 
 // divideServers groups the clusters that need to be evaluated only once, and returns the number of clusters
@@ -514,6 +531,10 @@ func (t *trace) passGateway(d *departure, s *traffic.Builder, share *plan.CallSh
 		return unknown(response.CauseNotAcknowledged, "", connectFix(t.cluster.ShortClusterName()), "%s is no longer registered", name)
 	case record.IsShutOut():
 		return shutOut(record)
+	case t.isLimitedAt(s.State, server) && len(t.callsOf(s, service).GatewayRoutesOn(record)) == 0:
+		return t.notAdmitted(t.app.clientIn(s.State, service), name)
+	case gateway == nil && t.names == anyName && t.isLimitedAt(s.State, server):
+		return passes("the gateway of %s routes to the service", name) // a caller could add its own route
 	case gateway == nil:
 		return refused(response.CauseNoGateway, server, t.editFix("Add a gateway to the cluster's gateways", server),
 			"%s has no gateway address for %s", t.cluster.ShortClusterName(), name)

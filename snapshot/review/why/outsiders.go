@@ -145,7 +145,7 @@ func (o *outsiders) addCalls(services []*intent.Object) {
 				words := wording.AccessWords(&way, wording.ViewpointOf(groups, call.Division, cluster))
 				words = slices.Concat(words, wording.RewriteWords(&way), wording.UnevaluatedWords(way.NotEvaluated))
 				expose := call.Unit.ServiceSpec().Expose
-				if from.Kind == response.NodeOutside && expose.TLS != nil && expose.TLS.CACertificate != "" {
+				if from.Kind == response.NodeOutside && expose.TLS != nil && expose.TLS.IsMutual() {
 					words = append(words, "HTTPS requires a client certificate")
 				}
 				if keepsAllowPolicy && from.Kind == response.NodeOutside {

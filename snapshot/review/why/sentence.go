@@ -142,6 +142,8 @@ func (a *arrival) explainNoAllow(d *admit.Decision, q admit.Request) response.Ou
 		return a.explainUndeclared(st, a.service)
 	case topology.HasEnded(st, a.client):
 		return a.explainEnd()
+	case !topology.IsAdmittedBy(st, a.client.ClientSpec(), a.pods.Cluster):
+		return a.notAdmitted(a.client, a.pods.Cluster.ShortClusterName())
 	case a.eval.ID == admit.Identity{}:
 		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set tlsMode to ISTIO_MUTUAL", a.service.Path),
 			"the service recognizes clients by their mutual TLS identity, and the call has no identity")
@@ -211,6 +213,12 @@ func (a *arrival) sharingClause(by intent.Path) string {
 }
 
 func (t *trace) outOfScope(c *traffic.ServiceCalls) response.Outcome {
+	if c.Visibility.HasCenters() {
+		return refused(response.CauseOutOfScope, c.Service.Path,
+			t.editFix("Place the service on the client's cluster or on a center, or correct its centers", c.Service.Path),
+			"the service's centers let %s reach only its own instance and the centers in its scope (%s)",
+			t.cluster.ShortClusterName(), c.Visibility.Scope())
+	}
 	return refused(response.CauseOutOfScope, c.Service.Path,
 		t.editFix("Place the service closer to the client, or widen its scope", c.Service.Path),
 		"the service's scope (%s) doesn't let %s reach any of its instances",

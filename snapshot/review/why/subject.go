@@ -45,7 +45,17 @@ type subject struct {
 
 	kubernetesName *kubernetesName // nil unless host is the service's Kubernetes name
 	isInstanceName bool            // host has the form of one of the service's per-cluster names
+	names          nameSet         // the names whose calls are followed
 }
+
+// A nameSet selects the names of a service that a question is about.
+type nameSet int
+
+const (
+	askedName       nameSet = iota // the subject's host
+	anyName                        // the question is where the app may call the service, by whichever name
+	perClusterNames                // all per-cluster names
+)
 
 func (s *subject) isExternal() bool {
 	return s.service == nil || s.service.Kind() == intent.KindExternalService

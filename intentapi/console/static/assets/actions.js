@@ -35,7 +35,7 @@ const isShortRule = (rule) => typeof rule === 'string' && rule.includes(' ');
 /** Describes a client that was added. It says which calls are allowed only if the entry's other fields don't affect them. */
 function describeNewClient(name, client) {
   const hasSimpleRules = !client?.allow || (client.allow.length > 0 && client.allow.every(isShortRule));
-  if (!client || client.deny || client.until || !hasSimpleRules) return `added the client ${name} to`;
+  if (!client || client.deny || client.until || client.admittedBy || !hasSimpleRules) return `added the client ${name} to`;
   return client.allow ? `allowed ${name} to ${listRules(client.allow)} on` : `allowed ${name} to call`;
 }
 

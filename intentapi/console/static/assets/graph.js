@@ -75,10 +75,11 @@ function appList({ nodes, calls, clusterGroups }) {
 }
 
 /** Explains an outcome. A refused call has no summary, which says what the configuration would allow. */
-function callDetails({ summary, problems = [] }, { verdict, cause, message, until }) {
+function callDetails({ summary, problems = [] }, { verdict, cause, message, until, admittedBy }) {
   const isPassable = verdict === 'allowed' || cause === 'DependsOnRequest';
   return [
     isPassable ? until && h('p', `The access ends at ${until}.`) : h('p', fullSentence(message)),
+    isPassable && admittedBy && h('p', `The client is admitted only by ${admittedBy}.`),
     h('span.faint', [...verdict === 'refused' ? [] : summary, ...problems].join(', ')),
   ];
 }

@@ -38,7 +38,7 @@ type classifier struct {
 	ids       map[classKey]int
 	keys      []classKey // by ID
 	known     map[intent.Path]int
-	scopeKeys map[string]bool // whether a label is the scope of some service
+	scopeKeys map[string]bool // whether the scope or the centers of some service read a label
 
 	// The fields below are computed lazily from all cluster records or policies.
 	zones          owners[zoneKey]
@@ -65,6 +65,10 @@ type clusterKey struct {
 
 // MayChangeKeys reports whether c may give a cluster another [clusterKey].
 func MayChangeKeys(c state.Change) bool {
+	if c.Path.Kind() == intent.KindClient {
+		isLimited := func(client *intent.Object) bool { return client != nil && client.ClientSpec().AdmittedBy != nil }
+		return isLimited(c.Old) || isLimited(c.New)
+	}
 	if c.Path.Kind() != intent.KindGroup || c.Effect() != intent.Updated {
 		return c.Path.Service() == ""
 	}

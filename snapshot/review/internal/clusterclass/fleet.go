@@ -166,10 +166,10 @@ func (c *Lists) AddCallers(st *state.State, services []*intent.Object, server in
 		}
 		visibility := topology.VisibilityOf(st, service)
 		for client := range st.List(intent.KindClient, service.Path) {
-			c.Add(visibility.CallersOf(client, server))
+			c.Add(visibility.CallersInScope(client, server))
 		}
 		if service.ServiceSpec().IsExposed() { // other clusters' ingress gateways may fail over to server
-			c.Add(visibility.ServersFor(server))
+			c.Add(visibility.IngressCallersOf(server))
 		}
 	}
 }

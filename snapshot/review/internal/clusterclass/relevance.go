@@ -1,6 +1,7 @@
 package clusterclass
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -39,6 +40,7 @@ func RelevanceOf(states []*state.State, units []intent.Path) relevance {
 				if scope.Label() != "" {
 					labels = append(labels, scope.Label())
 				}
+				labels = slices.AppendSeq(labels, maps.Keys(intent.MergeServiceSpecs(topology.IntentsOfService(st, other)).Centers))
 				r.hasLocality = r.hasLocality || mayCrossClusters(st, other, scope)
 			}
 		}

@@ -47,12 +47,19 @@ func RandomFleetWithCopies(t *testing.T, roll fleettest.Dice) (store *fleettest.
 			}
 		case *intent.IstioResourceSpec:
 			spec.Clusters.Clusters = withCopies(spec.Clusters.Clusters)
+		case *intent.ClientSpec:
+			if spec.AdmittedBy != nil && roll("admitted by copies", 2) == 0 {
+				spec.AdmittedBy = &intent.ClusterSelector{Selector: &v1.Selector{MatchLabels: someCopies(roll)}}
+			}
 		case *v1.ServiceSpec:
 			write(op) // this version remains if the modified version below is rejected
 			other, service := fleettest.CopySpec(op.Path, spec), object
 			scopes := []v1.Scope{"", "", "cluster", "zone", "region", "label:half", "label:pair", "label:pair", "fleet"}
 			other.Scope = scopes[roll("scope", len(scopes))]
 			other.PerClusterNames = other.PerClusterNames || roll("names", 4) == 0
+			if roll("centers", 4) == 0 {
+				other.Centers = someCopies(roll)
+			}
 			if service.Spec = other; service.Validate() == nil {
 				op.Object = &service
 			}
@@ -85,7 +92,18 @@ func perClusterNameOps(t *testing.T, roll fleettest.Dice, group int, clusters []
 	service := fleettest.ServiceOps(t, group, 0)
 	service[0].Object.ServiceSpec().PerClusterNames = true
 	service[0].Object.ServiceSpec().Scope = []v1.Scope{"fleet", "region", "label:half", "label:pair"}[roll("scope of names", 4)]
+	if roll("centers of names", 2) == 0 {
+		service[0].Object.ServiceSpec().Centers = someCopies(roll)
+	}
+	if roll("limited client of names", 3) == 0 {
+		service[1].Object.ClientSpec().AdmittedBy = &intent.ClusterSelector{Selector: &v1.Selector{MatchLabels: someCopies(roll)}}
+	}
 	return append(fleettest.GroupOps(t, group, spec), service...)
+}
+
+// someCopies returns the label of a class of copies, or of a pair within one.
+func someCopies(roll fleettest.Dice) map[string]string {
+	return []map[string]string{{"half": "0"}, {"half": "1"}, {"pair": "0"}}[roll("some copies", 3)]
 }
 
 // copiesOf returns the operations that store copies of a cluster.

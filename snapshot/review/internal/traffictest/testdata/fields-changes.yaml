@@ -41,6 +41,8 @@
   given: *tls
 - set: {site.expose.tls.credentialName: site-2}
   given: {site.expose.tls.credentialName: site-1}
+- set: {site.expose.tls.requireClientCertificate: true}
+  given: {site.expose.tls.credentialName: site-1}
 - set: {site.expose.pathPrefix: /api}
 - set: {site.expose.httpsRedirect: true}
   given: *tls
@@ -50,6 +52,7 @@
 - set: {prices.scope: cluster}
   grants: undo
 - set: {prices.perClusterNames: true}
+- set: {prices.centers: {ring: nowhere}}
 - set: {catalog.trafficPolicy.loadBalancing.type: RANDOM}
 - set: {catalog.trafficPolicy.loadBalancing.consistentHash.httpHeader: x-user}
 - set: {catalog.trafficPolicy.loadBalancing.consistentHash.httpCookie.name: cart}
@@ -83,6 +86,7 @@
 - set: {catalog.trafficPolicy.tcpKeepalive.probes: 1}
 - set: {catalog.trafficPolicy.idleTimeout: 1s}
 - set: {db.trafficPolicy.idleTimeout: 1s}
+- set: {catalog.trafficPolicy.maxConnectionAge: 10m}
 - set: {catalog.authorization: open}
 - set: {catalog.authorization: audit}
 - set: {catalog.callsBetweenReplicas: deny}
@@ -133,6 +137,7 @@
 - set: {catalog.clients.2: {name: gw, ingressGateway: true}}
   grants: set
 - set: {catalog.clients.0.until: "2099-03-01T18:00:00Z"}
+- set: {catalog.clients.0.admittedBy: {selector: {ring: nowhere}}}
 - set: {catalog.clients.0.description: the till}
 - set: {catalog.clients.0.allow.0.name: look}
   given: &allow {catalog.clients.0.allow: [{name: read, methods: [GET], paths: [/items/*]}]}
