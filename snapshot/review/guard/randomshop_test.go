@@ -29,6 +29,7 @@ type shopService struct {
 type shopClient struct {
 	name                           string
 	fields                         []string
+	admittedBy                     []string // clusters
 	allow, deny, cidrs, namespaces []string // a nil allow permits all calls
 }
 
@@ -63,6 +64,9 @@ func (s shop) documents() string {
 		for _, c := range service.clients {
 			fields := slices.Concat([]string{"name: " + c.name}, c.fields,
 				listField("allow", c.allow), listField("deny", c.deny), listField("cidrs", c.cidrs), listField("namespaces", c.namespaces))
+			if c.admittedBy != nil {
+				fields = append(fields, "admittedBy: {"+listField("clusters", c.admittedBy)[0]+"}")
+			}
 			clients = append(clients, "{"+strings.Join(fields, ", ")+"}")
 		}
 		port := []string{"port: " + service.port, "targetPort: " + service.port, "protocol: TCP"}
@@ -82,7 +86,14 @@ func (s shop) documents() string {
 }
 
 // A shopGenerator makes random shops, and random edits of them.
-type shopGenerator struct{ *rand.Rand }
+type shopGenerator struct {
+	*rand.Rand
+	limitsClusters bool // whether clients may have admittedBy
+}
+
+func newShopGenerator(seed uint64) shopGenerator {
+	return shopGenerator{rand.New(rand.NewPCG(seed, 0)), !slices.Contains(foundSeeds, seed)} // a found seed must keep its shop
+}
 
 func (g shopGenerator) chance(percent int) bool { return g.IntN(100) < percent }
 
@@ -163,6 +174,9 @@ func (g shopGenerator) client(name string, service shopService) shopClient {
 		if g.chance(15) {
 			c.namespaces = append(g.some(50, "other", "istio-system"), "shop")
 		}
+		if g.limitsClusters && c.cidrs == nil && g.chance(15) {
+			c.admittedBy = append(g.some(50, "dc"), "edge")
+		}
 	}
 	if name == "twin" {
 		c.fields = append(c.fields, "app: web")
@@ -187,6 +201,10 @@ func (g shopGenerator) revoke(s shop) shop {
 		return s
 	}
 	i := g.IntN(len(service.clients))
+	if g.limitsClusters && g.chance(12) {
+		service.clients[i].admittedBy = []string{"edge"}
+		return s
+	}
 	switch c := &service.clients[i]; g.IntN(8) {
 	case 0:
 		c.allow = append([]string{}, g.withoutOne(c.allow)...)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -37,7 +36,7 @@ func TestRevocationsOpenNothing(t *testing.T) {
 	}
 	trial := newRevocationTrial(t)
 	for _, seed := range append(seeds.New(cmp.Or(count, 2000)), foundSeeds...) {
-		g := shopGenerator{rand.New(rand.NewPCG(seed, 0))}
+		g := newShopGenerator(seed)
 		s := g.shop()
 		trial.seed = seed
 		start := trial.apply(trial.empty, s, nil)
@@ -245,7 +244,7 @@ func TestGuardReadsDeliveredPolicies(t *testing.T) {
 	trial := newRevocationTrial(t)
 	for _, seed := range seeds.New(200) {
 		trial.seed = seed
-		c := trial.apply(trial.empty, shopGenerator{rand.New(rand.NewPCG(seed, 0))}.shop(), nil)
+		c := trial.apply(trial.empty, newShopGenerator(seed).shop(), nil)
 		if c.after == nil {
 			continue
 		}
