@@ -105,6 +105,14 @@ func (g *grid) callers(query string) {
 	}
 }
 
+func (g *grid) appCalls(app string) {
+	var answer response.AppCalls
+	parseInto(g.t, g.must(200, "GET", "/v2/calls?app="+app, "").body, &answer)
+	for _, call := range answer.Calls {
+		fmt.Fprintf(g.out, "%s calls %s:%d: %s: %s\n", app, call.Host, call.Port, call.Verdict, call.Message)
+	}
+}
+
 func (g *grid) graph() {
 	var graph response.Traffic
 	parseInto(g.t, g.must(200, "GET", "/v2/traffic", "").body, &graph)
@@ -180,6 +188,9 @@ func TestVendorAtOneSite(t *testing.T) {
 		g.why("client=vendor&service=" + host + "rtu.scada.mesh.internal")
 	}
 	g.why("client=frontend&port=2404&service=sub-8.acme.rtu.scada.mesh.internal")
+	g.why("client=frontend&port=2404&service=sub-8.rtu.scada.mesh.internal")
+	g.appCalls("frontend")
+	g.appCalls("vendor")
 	for _, query := range []string{"", "&cluster=acme/sub-7", "&cluster=acme/sub-8", "&cluster=acme/dc-1"} {
 		g.callers(query)
 	}
@@ -199,6 +210,7 @@ func TestVendorAtOneSite(t *testing.T) {
 		fmt.Fprintf(g.out, "period of %s, lost %t: %s\n", p.Client, p.Lost != nil, p.Message)
 	}
 
+	g.apply("no names", "", rtu("clients: [frontend]"))
 	g.apply("no admittedBy", "", strings.Replace(grant, "admittedBy: {clusters: [acme/sub-7]}, ", "", 1))
 	g.apply("a second entry for the app", "", strings.Replace(grant, "[frontend, ",
 		"[frontend, {name: vendor-2, app: vendor, admittedBy: {clusters: [acme/sub-2]}}, ", 1))
@@ -208,6 +220,8 @@ func TestVendorAtOneSite(t *testing.T) {
 	g.apply("the frontend's identity", confirmAll, strings.Replace(grant, "name: vendor,", "name: vendor, serviceAccount: frontend,", 1))
 	g.acknowledge(g.clusters...)
 	g.callers("")
+	g.apply("a limited client without rules that has the frontend's identity", confirmAll, rtu(bySiteName+
+		"clients: [{name: frontend, serviceAccount: ops}, {name: vendor, serviceAccount: ops, admittedBy: {clusters: [acme/sub-7]}}]"))
 	golden.Check(t, "testdata/sites/vendor.txt", g.out.String())
 }
 
@@ -236,7 +250,15 @@ func TestVendorInOwnNamespace(t *testing.T) {
 		rtu(bySiteName+"clients: [{name: vendor, admittedBy: {clusters: [acme/sub-1, acme/sub-2]}}]"))
 	fmt.Fprintln(g.out, "hosts:", g.matches("dc-1", `[\w.-]*rtu\.scada\.(mesh\.internal|svc\.cluster\.local)\n`))
 
-	g.apply("a shared namespace and a shared name", confirmAll, rtu("clients: [frontend, {name: vendor, admittedBy: {clusters: [acme/sub-1]}}]"))
+	g.acknowledge(append(g.clusters, "dc-2", "dc-3")...)
+	g.apply("a vendor beside the replicas", confirmAll, yamlDocument("Group", "name: prod, project: scada", "apps: {rtu: {labels: {app: rtu}}}, "+
+		"placements: [{apps: [rtu], clusters: [acme/dc-1, acme/sub-1, acme/sub-2]}, {apps: [vendor], clusters: [acme/dc-1]}]")+
+		strings.Replace(rtu(bySiteName+"clients: [{name: vendor, admittedBy: {clusters: [acme/sub-1]}}]"), "Replicas: deny", "Replicas: allow", 1))
+	g.acknowledge(append(g.clusters, "dc-2", "dc-3")...)
+	g.callers("")
+
+	g.apply("a shared namespace and a shared name", confirmAll, gridGroup("clusters: [acme/sub-1, acme/sub-2]")+
+		rtu("clients: [frontend, {name: vendor, admittedBy: {clusters: [acme/sub-1]}}]"))
 	golden.Check(t, "testdata/sites/namespace.txt", g.out.String())
 }
 
@@ -262,6 +284,38 @@ func TestRevocationOfSiteDuringRollout(t *testing.T) {
 	diff(t, "a revocation during the rollout", []string{"sub-1"}, admitting())
 	g.must(200, "POST", rollout+"/abort", "")
 	diff(t, "after the abort", []string{"sub-1"}, admitting())
+}
+
+// TestRevocationAfterAbortedLimit has an abort restore weights beside an admittedBy, which no write could store.
+func TestRevocationAfterAbortedLimit(t *testing.T) {
+	const weights = "trafficPolicy: {locality: {mode: weighted, weights: {acme/sub-1: 50, acme/sub-2: 50}}}, "
+	const vendor = "{name: vendor, admittedBy: {clusters: [acme/sub-1]}}"
+	g := startGrid(t, rtu(weights+"clients: [frontend, vendor]"))
+	waves := "/v2/apply?" + withStrategy(`{"waves":[{"clusters":["acme/sub-10"]}],"soak":"1h"}`)[1:]
+	rollout := g.must(202, "POST", waves, rtu("clients: [frontend, "+vendor+"]"), yamlHeader).header.Get("Location")
+	g.must(200, "POST", rollout+"/abort", "")
+
+	diff(t, "whether another site admits the vendor", 0, len(g.matches("sub-2", "sa/vendor")))
+	g.must(200, "POST", "/v2/apply", rtu(weights+"clients: [{name: frontend, allow: []}, "+vendor+"]"), yamlHeader)
+}
+
+// TestPeriodsOfMovedGrant moves a grant in waves. Both sites admit the vendor until the abort.
+func TestPeriodsOfMovedGrant(t *testing.T) {
+	grant := rtu(bySiteName + "clients: [{name: vendor, admittedBy: {clusters: [acme/sub-7]}}]")
+	g := startGrid(t, grant)
+	waves := "/v2/apply?" + withStrategy(`{"waves":[{"clusters":["acme/sub-9"]}],"soak":"1h"}`)[1:]
+	rollout := g.must(202, "POST", waves, strings.Replace(grant, "sub-7", "sub-9", 1), yamlHeader).header.Get("Location")
+	g.must(200, "POST", rollout+"/abort", "")
+
+	var answer response.CallerPeriods
+	parseInto(t, g.must(200, "GET", "/v2/caller-periods?service=service/rtu&port=8081&from=2000-01-01", "").body, &answer)
+	var sites []string
+	for _, p := range answer.Periods {
+		if p.Client != "" {
+			sites = append(sites, p.AdmittedBy)
+		}
+	}
+	diff(t, "the admitting sites", []string{"acme/sub-7", "acme/sub-7, acme/sub-9", "acme/sub-7"}, sites)
 }
 
 // TestCenters checks whom a site and a center admit, and what a new site changes.

@@ -72,6 +72,9 @@ var istioFeatures = map[reflect.Type]map[string]string{
 		"targetRefs":       targetHint,
 		"workloadSelector": "a trafficPolicy applies to all callers; to select the service's own pods, set labels",
 	},
+	reflect.TypeFor[v1.Certificates](): {
+		"mode": "for mutual TLS, set requireClientCertificate with credentialName, or caCertificate with inline certificates",
+	},
 	reflect.TypeFor[v1.Match](): {
 		"authority": matchHint,
 		"gateways":  "a route applies to the gateways too: publish the service in spec.expose",

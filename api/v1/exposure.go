@@ -248,6 +248,12 @@ func (s *ServiceSpec) validateExpose(v *field.Violations) {
 			}
 		}
 	}
+	for _, e := range exposures {
+		if x.TLS != nil && x.TLS.RequireClientCertificate && e.IsPassthrough() {
+			v.In("tls").In("requireClientCertificate").Add("has no effect, because gateways pass the TLS of port %d through: use protocol HTTP or TCP, or verify certificates in the app",
+				e.Port.Port)
+		}
+	}
 	e := s.HTTPExposure()
 	if x.PathPrefix != "" && e == nil {
 		v.In("pathPrefix").Add("requires an exposed HTTP port: gateways cannot match paths in other protocols")

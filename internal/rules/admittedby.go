@@ -24,20 +24,29 @@ func (tx *txn) checkAdmittingClusters(client *intent.Object) error {
 	return conflictError(&v, "the client names a cluster that does not exist: register the cluster first")
 }
 
-// checkLimitedClients rejects the settings of a service that contradict the admittedBy of one of its clients.
+// checkLimitedClients rejects the settings of a service that contradict the admittedBy of one of its clients. A stored contradiction
+// blocks nothing: an abort can restore such a setting beside an admittedBy, which it keeps as a revocation.
 func (tx *txn) checkLimitedClients(in *intent.Object) error {
 	for _, part := range topology.IntentsOfService(tx.next, in) {
-		for client := range tx.next.ListStored(intent.KindClient, part.Path) {
-			if client.ClientSpec().AdmittedBy == nil {
-				continue
-			}
-			if obstacle := limitObstacle(tx.next, part); obstacle != "" {
-				return intent.Errorf(intent.Conflict, "%s can't have `admittedBy`, because %s", document.Mention(client.Path), obstacle)
-			}
-			break
+		client, obstacle := contradictedClient(tx.next, part)
+		if _, stored := contradictedClient(tx.base, tx.base.Get(part.Path)); obstacle != "" && obstacle != stored {
+			return intent.Errorf(intent.Conflict, "%s can't have `admittedBy`, because %s", document.Mention(client), obstacle)
 		}
 	}
 	return nil
+}
+
+// contradictedClient returns the first client of service that has admittedBy, and its [limitObstacle]. service may be nil.
+func contradictedClient(st *state.State, service *intent.Object) (client intent.Path, obstacle string) {
+	if service == nil {
+		return "", ""
+	}
+	for o := range st.ListStored(intent.KindClient, service.Path) {
+		if o.ClientSpec().AdmittedBy != nil {
+			return o.Path, limitObstacle(st, service)
+		}
+	}
+	return "", ""
 }
 
 // limitObstacle returns the reason why a service's clients can't have admittedBy, and the remedy, or "".

@@ -37,10 +37,12 @@ func SharedAccounts(st *state.State, svc *intent.Object) (shared []SharedAccount
 	}
 	var clients []*intent.Object // the clients that may make at least some calls
 	for client := range st.List(intent.KindClient, svc.Path) {
-		if !topology.RestrictsClient(st, client) {
+		if topology.RestrictsClient(st, client) {
+			if len(topology.RulesOfClient(st, client.Path, v1.Allow)) == 0 {
+				continue
+			}
+		} else if client.ClientSpec().AdmittedBy == nil {
 			hasFullAccess[state.App{Group: intent.ClientGroup(client), Name: client.ClientSpec().App}] = true
-		} else if len(topology.RulesOfClient(st, client.Path, v1.Allow)) == 0 {
-			continue
 		}
 		clients = append(clients, client)
 	}

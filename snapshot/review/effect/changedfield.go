@@ -255,7 +255,7 @@ func compareValues(path string, before, after reflect.Value, exceptions []string
 		if fields == nil && before.IsNil() != after.IsNil() { // as in `expose: {}`
 			fields = []string{path}
 		}
-	case kind == reflect.Struct:
+	case kind == reflect.Struct && before.Type() != reflect.TypeFor[intent.ClusterRef](): // a document has it as one name
 		for i := range before.NumField() {
 			name, _, _ := strings.Cut(before.Type().Field(i).Tag.Get("json"), ",") // "" for an embedded struct
 			if name != "-" && !slices.Contains(exceptions, name) {

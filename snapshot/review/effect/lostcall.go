@@ -110,7 +110,10 @@ func (c *comparison) evaluateCallsAtRisk(ctx context.Context) (tooLarge sets.Set
 	for _, path := range c.units {
 		unit := c.before.State.Get(path)
 		existing.Insert(clusterclass.CalleeOf(unit))
-		if unit != nil && path.Kind() == intent.KindService && (unit.ServiceSpec().IsExposed() || mayLackSharedName(c.after.State, path)) {
+		if unit == nil || path.Kind() != intent.KindService {
+			continue
+		}
+		if unit.ServiceSpec().IsExposed() || isNamedByCenters(c.before.State, path) || isNamedByCenters(c.after.State, path) {
 			atRisk.Insert(clusterclass.CalleeOf(unit)) // such a call disappears instead of failing
 		}
 	}
@@ -126,8 +129,8 @@ func (c *comparison) evaluateCallsAtRisk(ctx context.Context) (tooLarge sets.Set
 	return tooLarge.Union(addCallsTo(ctx, c.before, c.units, atRisk)), ctx.Err()
 }
 
-// mayLackSharedName reports whether some centers may call a service only by its per-cluster names.
-func mayLackSharedName(st *state.State, path intent.Path) bool {
+// isNamedByCenters reports whether a service has centers that call it by per-cluster names.
+func isNamedByCenters(st *state.State, path intent.Path) bool {
 	if st.Get(path) == nil {
 		return false
 	}
@@ -256,6 +259,10 @@ func (c *comparison) lostCall(
 		return lost, true
 	}
 
+	if lost, isLost := c.lostNames(key, successors, cluster); isLost {
+		return lost, true
+	}
+
 	isDelivered := func(k traffic.CallKey) bool { return traffic.Delivers(waysOf(c.after, k)[cluster]) }
 	isStillDeclared := len(successors) > 0
 	if !isStillDeclared || slices.ContainsFunc(successors, isDelivered) {
@@ -311,6 +318,28 @@ func (c *comparison) lostSharedName(key traffic.CallKey, cluster string) (lost L
 		Declaration: call.Caller.Client,
 		Caller:      callerName(from, call.Unit),
 		Outcome:     " to " + key.Host + " would fail: no center serves that name, so only " + named.Host + " would remain",
+	}, true
+}
+
+// lostNames reports whether a client in a center keeps only the shared name of a service. That name is no successor of the per-cluster
+// names, because it leads to other clusters.
+func (c *comparison) lostNames(key traffic.CallKey, successors []traffic.CallKey, cluster string) (lost LostCall, isLost bool) {
+	isByName := func(k traffic.CallKey) bool { return strings.HasPrefix(k.Host, response.AnyInstance) }
+	shared := key
+	shared.Host = strings.TrimPrefix(key.Host, response.AnyInstance)
+	_, hasSharedName := waysOf(c.after, shared)[cluster]
+	call, from := c.before.Call(key), c.before.Node(key.From)
+	if !isByName(key) || !hasSharedName || slices.ContainsFunc(successors, isByName) || !isFromMesh(from) {
+		return LostCall{}, false
+	}
+	isRevoked := isLimited(c.after.State.Get(call.Caller.Client)) && c.changesRules(call.Unit, &from)
+	if isRevoked || !isNamedByCenters(c.before.State, call.Intent) {
+		return LostCall{}, false
+	}
+	return LostCall{
+		Declaration: call.Caller.Client,
+		Caller:      callerName(from, call.Unit),
+		Outcome:     " to " + key.Host + " would fail: the caller would have only the shared name",
 	}, true
 }
 

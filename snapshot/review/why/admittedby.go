@@ -2,10 +2,12 @@ package why
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	v1 "github.com/meshwright/meshwright/api/v1"
+	"github.com/meshwright/meshwright/internal/sorted"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/topology"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -83,6 +85,10 @@ func (t *trace) serversByName(c *traffic.ServiceCalls, r *plan.CallerRoutes, who
 		servers = c.Visibility.ServersFor(t.cluster) // another policy, or an outdated one, may admit the client on the others
 	case t.names == perClusterNames || !hasSharedName:
 		_, servers = r.NamedServers(who)
+		t.borrowsNames = who.Client == "" && len(servers) > 0
+		if t.borrowsNames && sorted.Contains(c.Servers, t.cluster) { // by the Kubernetes name
+			servers = state.UniteClusters(servers, []intent.Path{t.cluster})
+		}
 	}
 	if t.server != "" && t.server != t.cluster {
 		return state.CommonClusters(servers, []intent.Path{t.server})
@@ -90,13 +96,14 @@ func (t *trace) serversByName(c *traffic.ServiceCalls, r *plan.CallerRoutes, who
 	return servers
 }
 
-// isExpectedRefusal reports whether a question about several clusters can ignore hop, because admittedBy excludes its cluster.
+// isExpectedRefusal reports whether a question about several clusters can ignore hop, because its cluster isn't meant to
+// admit the app.
 func (t *trace) isExpectedRefusal(hop response.Hop) bool {
 	if t.names == askedName || hop.Verdict != response.VerdictRefused {
 		return false
 	}
 	server := intent.ParseClusterName(hop.Cluster)
-	return t.isLimitedAt(t.graphBuilderOn(server).State, server)
+	return t.borrowsNames || t.isLimitedAt(t.graphBuilderOn(server).State, server)
 }
 
 // combine is like the function [combine], but prefers the hops that say most about a client that only some clusters admit.
@@ -109,8 +116,15 @@ func (t *trace) combine(hops []response.Hop) response.Hop {
 	if i := slices.IndexFunc(hops, isUnlimited); result.AdmittedBy != "" && i >= 0 {
 		return hops[i]
 	}
+	if result.AdmittedBy != "" { // during a rollout, each server knows only its own version of the grant
+		all := topology.DescribeClusters(t.known, t.admitting)
+		result.Message = strings.Replace(result.Message, onlyAdmittedBy+result.AdmittedBy, onlyAdmittedBy+all, 1)
+		result.AdmittedBy = all
+	}
 	return result
 }
+
+const onlyAdmittedBy = "; the client is admitted only by "
 
 // departToServers is like depart for calls that go straight to each of servers.
 func (t *trace) departToServers(c *traffic.ServiceCalls, r *plan.CallerRoutes, from applied.Pods, servers []intent.Path) departure {
@@ -149,8 +163,10 @@ func (a *arrival) withAdmitting(o response.Outcome) response.Outcome {
 		clients = append(clients, client)
 	}
 	if areLimited(clients) {
-		o.AdmittedBy = topology.DescribeClusters(st, admitting(st, clients, topology.ServerClusters(st, st.Get(client.Path.Service()))))
-		o.Message += "; the client is admitted only by " + o.AdmittedBy
+		clusters := admitting(st, clients, topology.ServerClusters(st, st.Get(client.Path.Service())))
+		a.trace.admitting = state.UniteClusters(a.trace.admitting, clusters)
+		o.AdmittedBy = topology.DescribeClusters(st, clusters)
+		o.Message += onlyAdmittedBy + o.AdmittedBy
 	}
 	return o
 }

@@ -89,6 +89,11 @@ func (in *callQuery) addDeclaredCalls(out *response.AppCalls, q Question, isRevo
 			return
 		}
 		e, intended := in.explain(s)
+		if intended.hasOnlyPerClusterNames {
+			s.names = perClusterNames
+			e, intended = in.explain(s)
+			e.Host = response.AnyInstance + e.Host
+		}
 		if len(ports) > 1 && intended.result.Cause == response.CauseNoMatchingRule { // the client is declared for other ports
 			continue
 		}

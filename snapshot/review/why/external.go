@@ -90,6 +90,11 @@ func (t *trace) leaveMesh(s *traffic.Builder) (hops []response.Hop) {
 			unevaluated))
 	}
 	externals := t.externalServicesIn(s.State)
+	if service := t.serviceAboveHost(); service != nil && len(externals) == 0 {
+		fix := "To call one cluster, set perClusterNames, and use " + response.AnyInstance + t.known.Host(service) + "."
+		return add(response.HopName, unlessUnevaluated(unknown(response.CauseUnknownName, service.Path, fix,
+			"%s is not a name of %s, so the call leaves the mesh", t.host, t.name(service.Path)), unevaluated))
+	}
 	if len(externals) == 0 {
 		return add(response.HopName, unlessUnevaluated(unknown(response.CauseUndeclaredHost, "", "",
 			"%s has no external service for %s:%d, so the call succeeds only if the mesh's outboundTrafficPolicy is ALLOW_ANY",
@@ -138,6 +143,19 @@ func (t *trace) leaveMesh(s *traffic.Builder) (hops []response.Hop) {
 			name, &t.app))
 	}
 	return add(response.HopPolicy, allowed(response.CauseClient, external.Path, "%s allows the call", name))
+}
+
+// serviceAboveHost returns a service whose global name ends the host, which is then likely to be a mistyped per-cluster name.
+func (t *trace) serviceAboveHost() *intent.Object {
+	for parent := t.host; strings.Contains(parent, "."); {
+		_, parent, _ = strings.Cut(parent, ".")
+		for p := range topology.ServicesOwningHost(t.known, parent) {
+			if t.canRead(p) {
+				return t.known.Get(p)
+			}
+		}
+	}
+	return nil
 }
 
 func (s *subject) isOwn(external *intent.Object) bool {

@@ -190,7 +190,7 @@ func (t *trace) departToInstance(c *traffic.ServiceCalls, r *plan.CallerRoutes, 
 	case i < 0 && named >= 0 && len(admitting(c.State, t.app.clientsIn(c.State, c.Service), inScope[named:named+1])) == 0:
 		d.name = t.newHop(response.HopName, t.cluster, t.notAdmitted(c.State.Get(who.Client), inScope[named].ShortClusterName()))
 	case i < 0:
-		fix := "Name a cluster that runs the service and is in its scope, or call " + r.Host + " instead."
+		fix := "Name a cluster that runs the service, is in its scope, and has an east-west gateway."
 		d.name = t.newHop(response.HopName, t.cluster,
 			refused(response.CauseUnknownName, c.Service.Path, fix, "%s has no route for %s", t.cluster.ShortClusterName(), t.host))
 	default:
@@ -273,6 +273,7 @@ func (t *trace) explainNoRoute(c *traffic.ServiceCalls, r *plan.CallerRoutes, wh
 	case len(admitting(c.State, t.app.clientsIn(c.State, c.Service), servers)) == 0:
 		return atRoute(t.notAdmitted(c.State.Get(who.Client), "a cluster that runs the service within its scope"))
 	case len(named) > 0:
+		t.hasOnlyPerClusterNames = true
 		return t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, service, "Call "+pattern+" instead.",
 			"on %s, %s can call the service only by its per-cluster names", t.cluster.ShortClusterName(), &t.app))
 	case !slices.ContainsFunc(servers, hasGateway):
@@ -533,7 +534,7 @@ func (t *trace) passGateway(d *departure, s *traffic.Builder, share *plan.CallSh
 		return shutOut(record)
 	case t.isLimitedAt(s.State, server) && len(t.callsOf(s, service).GatewayRoutesOn(record)) == 0:
 		return t.notAdmitted(t.app.clientIn(s.State, service), name)
-	case gateway == nil && t.names == anyName && t.isLimitedAt(s.State, server):
+	case gateway == nil && t.names == anyName && t.isLimitedAt(t.graphBuilderOn(t.cluster).State, server):
 		return passes("the gateway of %s routes to the service", name) // a caller could add its own route
 	case gateway == nil:
 		return refused(response.CauseNoGateway, server, t.editFix("Add a gateway to the cluster's gateways", server),

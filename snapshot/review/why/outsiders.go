@@ -144,8 +144,7 @@ func (o *outsiders) addCalls(services []*intent.Object) {
 			if way := call.Ways[cluster]; traffic.MayBePossible(&way) {
 				words := wording.AccessWords(&way, wording.ViewpointOf(groups, call.Division, cluster))
 				words = slices.Concat(words, wording.RewriteWords(&way), wording.UnevaluatedWords(way.NotEvaluated))
-				expose := call.Unit.ServiceSpec().Expose
-				if from.Kind == response.NodeOutside && expose.TLS != nil && expose.TLS.IsMutual() {
+				if from.Kind == response.NodeOutside && requiresClientCertificate(call.Unit.ServiceSpec()) {
 					words = append(words, "HTTPS requires a client certificate")
 				}
 				if keepsAllowPolicy && from.Kind == response.NodeOutside {
@@ -260,4 +259,10 @@ func (o *outsiders) addOpenPorts(services []*intent.Object) {
 			}
 		}
 	}
+}
+
+// requiresClientCertificate reports whether gateways verify the certificates of a service's callers. They don't if they pass TLS through.
+func requiresClientCertificate(spec *v1.ServiceSpec) bool {
+	exposures, _ := spec.Exposures()
+	return slices.ContainsFunc(exposures, func(e v1.Exposure) bool { return e.IsTerminated() }) && spec.Certificates().IsMutual()
 }

@@ -35,6 +35,10 @@ type trace struct {
 	factNotes    []string       // from [QueryContext.Examine]
 	unlisted     *admit.Request // the request that no client rule allows, as the service sees it
 
+	hasOnlyPerClusterNames bool          // the call is refused only because it uses the shared name
+	borrowsNames           bool          // the app is no client, but its namespace has the per-cluster names of one
+	admitting              []intent.Path // the clusters that admit a limited client, according to any server's configuration
+
 	unconfirmedEnds []intent.Path // the servers whose agents are assumed to have ended the client's access
 
 	isChangedByFacts bool   // [QueryContext.Examine] has modified a hop
