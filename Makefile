@@ -306,8 +306,8 @@ test-silent-link: build install-mesh ## Measure failover from a link that drops 
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -run '^TestSilentLinkFigures$$' ./traffic
 
 .PHONY: bench-data-center
-bench-data-center: build install-mesh ## Measure the load that up to 10,000 shop clusters put on a data center's Envoy and istiod. Requires root and an idle machine.
-	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -run '^TestPatternFigures$$' ./traffic
+bench-data-center: build install-mesh ## Measure what up to 10,000 shops, and 2,000 per-cluster names, cost a data center's Envoy and istiod. Requires root and an idle machine.
+	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -timeout=0 -run '^Test(Pattern|Site)Figures$$' ./traffic
 
 .PHONY: bench-cluster
 bench-cluster: build install-mesh ## Measure what the generated objects cost istiod, a sidecar and the agent (50 minutes). Requires root. PART=shop runs some cases.
@@ -447,6 +447,10 @@ bench-carrier: build ## Measure daily work with up to 2,000 sites that all diffe
 .PHONY: bench-manufacturer
 bench-manufacturer: build ## Measure daily work with up to 300 plants and 400 services. PART=60_plants runs one size. Takes a baseline like bench-company.
 	$(TEST_BENCH) -run '^TestManufacturer$$/$(PART)' -name manufacturer
+
+.PHONY: bench-sites
+bench-sites: build ## Measure a new site among 1,000 with centers, and among 300 with scope fleet. PART=centers runs some cases.
+	$(TEST_BENCH) -run '^TestSites$$/$(PART)' -name sites
 
 .PHONY: bench-agent
 bench-agent: build build-istiod install-kubernetes ## Measure an idle agent's memory use and network traffic, with an API server and an istiod.

@@ -29,7 +29,7 @@ var (
 	shopsFlag    = flag.Int("shops", 10_000, "the number of shops in TestCapacityAgents, TestCapacityInstallers and TestCapacityOutage")
 	servicesFlag = flag.Int("services", 0, "the number of services in TestCompany, a multiple of 20 from 60 (default: 500 and 2,000)")
 	baseline     = flag.String("baseline", "", "the absolute path of another meshwright binary, which TestCompany, TestCarrier and TestManufacturer measure too")
-	rounds       = flag.Int("rounds", 3, "how often TestCompany, TestCarrier, TestManufacturer and TestB5Rules repeat their measurements")
+	rounds       = flag.Int("rounds", 3, "how often the tests of example fleets, and TestB5Rules, repeat their measurements")
 	soakTime     = flag.Duration("soak", 30*time.Minute, "how long TestSoak runs")
 )
 
