@@ -16,14 +16,16 @@ func (tx *txn) claimBlocks(paths []intent.Path) (intent.Path, error) {
 		if service == nil || p.Kind() != intent.KindService || !needsBlock(tx.next, service) {
 			continue
 		}
-		if settings := tx.next.Settings(); settings.VIPv4.Overlaps(state.InstanceAddressesV4) || settings.VIPv6.Overlaps(state.InstanceAddressesV6) {
+		settings := tx.next.Settings()
+		if settings.VIPv4.Overlaps(state.InstanceAddressesV4) || settings.VIPv6.Overlaps(state.InstanceAddressesV6) {
 			return p, intent.Errorf(intent.Conflict,
 				"perClusterNames needs the ranges %s and %s for TCP and TLS ports, but this store's virtual addresses are in %s and %s: remove those ports, or use a store with other ranges",
 				state.InstanceAddressesV4, state.InstanceAddressesV6, settings.VIPv4, settings.VIPv6)
 		}
 		if host := tx.next.Host(service); !tx.ClaimBlock(host) && !tx.reuseBlock(host) {
 			return p, intent.Errorf(intent.Conflict,
-				"at most %d services can have perClusterNames and a TCP or TLS port: delete one, and wait until no rollout is active", state.MaxBlocks)
+				"at most %d services can have perClusterNames and a TCP or TLS port: delete one, and wait until no rollout is active",
+				state.MaxBlocks)
 		}
 	}
 	return "", nil

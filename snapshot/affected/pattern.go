@@ -34,7 +34,8 @@ func servicesWithChangedPatterns(old, next *state.State, changes []state.Change)
 	for service := range topology.ServicesWithCenters(next) {
 		for _, part := range topology.IntentsOfService(next, service) {
 			previous := old.Get(part.Path)
-			if previous != nil && plan.IsExposedByAny(next, part) && !reflect.DeepEqual(ingressPatterns(old, previous), ingressPatterns(next, part)) {
+			hasIngress := previous != nil && plan.IsExposedByAny(next, part)
+			if hasIngress && !reflect.DeepEqual(ingressPatterns(old, previous), ingressPatterns(next, part)) {
 				services = append(services, part.Path)
 			}
 		}

@@ -11,7 +11,8 @@ import (
 // hasRemoteIngress reports whether the ingress gateways of other clusters may call the service on this cluster.
 func (p *service) hasRemoteIngress() bool {
 	isRemote := func(cluster intent.Path) bool { return cluster != p.cluster.Path }
-	return HasEastWestGateway(p.cluster) && p.hasSpanningIngress() && slices.ContainsFunc(p.visibility.IngressCallersOf(p.cluster.Path), isRemote)
+	return HasEastWestGateway(p.cluster) && p.hasSpanningIngress() &&
+		slices.ContainsFunc(p.visibility.IngressCallersOf(p.cluster.Path), isRemote)
 }
 
 // ingressCallers returns the Callers that match this cluster's ingress gateways, and those that can fail over to this cluster.

@@ -13,7 +13,10 @@ import (
 func (p *protection) serviceLosses(next *protection) (out []loss) {
 	for _, before := range p.services {
 		if p.dropsCenters(next, before) {
-			out = append(out, loss{opening: "clusters that are not centers could call", closing: ", because the service would have no centers"})
+			out = append(out, loss{
+				opening: "clusters that are not centers could call",
+				closing: ", because the service would have no centers",
+			})
 		}
 		after := effect.EnforcedService(next.state, before.Path)
 		if after == nil || !intent.RestrictsCallers(before) {
@@ -57,7 +60,8 @@ func (p *protection) dropsCenters(next *protection, before *intent.Object) bool 
 		return len(sorted.Without(current, state.UniteClusters(old, []intent.Path{server}))) > 0
 	}
 	for client := range next.state.List(intent.KindClient, after.Path) {
-		if previous := p.state.Get(client.Path); previous != nil && isWider(was.CallersInScope(previous, server), now.CallersOf(client, server)) {
+		previous := p.state.Get(client.Path)
+		if previous != nil && isWider(was.CallersInScope(previous, server), now.CallersOf(client, server)) {
 			return true
 		}
 	}
