@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/internal/topology"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // TestConditionsWithoutObjects checks, after each write of a random fleet, that a query that omits the objects returns

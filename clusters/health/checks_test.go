@@ -76,6 +76,8 @@ func reportOf(st *state.State, cluster intent.Path) *health.Report {
 
 // intents holds the intents for a service on cluster 0 with a client on cluster 1.
 type intents struct {
+	clientLabels []string // of the client's cluster, as pairs of a key and a value
+
 	server, client *v1.ClusterSpec
 	group          *intent.GroupSpec
 	service        *v1.ServiceSpec
@@ -101,7 +103,7 @@ func newStore(t testing.TB, change func(*intents)) *fleettest.MemoryStore {
 	m, in := fleettest.NewMemoryStore(), fleettest.ServicePath(0, 0)
 	m.MustApply(t, slices.Concat(
 		[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), i.server)},
-		[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(1), i.client, "tier", "center")},
+		[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(1), i.client, i.clientLabels...)},
 		fleettest.GroupOps(t, 0, i.group),
 		[]intent.Op{fleettest.PutOp(t, in, i.service), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec())}, i.more)...)
 	return m

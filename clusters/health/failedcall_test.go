@@ -103,6 +103,7 @@ func TestFailedCalls(t *testing.T) {
 	sites := func(i *intents) {
 		tcp(i)
 		i.service.PerClusterNames, i.service.Centers = true, map[string]string{"tier": "center"}
+		i.clientLabels = []string{"tier", "center"}
 	}
 	siteAddress := func(e *evidence) {
 		address := newStore(t, sites).State().InstanceAddress(global, fleettest.ClusterPath(0)).V4.String()
