@@ -52,6 +52,7 @@ var policySettings = []struct {
 	{policy: "tcpKeepalive: {interval: 10s}"},
 	{policy: "tcpKeepalive: {probes: 5}"},
 	{policy: "idleTimeout: 5m"},
+	{policy: "maxConnectionAge: 10m"},
 }
 
 // externalSettings sets the fields of an ExternalService. Unless a row says otherwise, all ports of its host must keep working
