@@ -44,8 +44,18 @@ func TestRevocationOfClusters(t *testing.T) {
 		before, after string
 		want          bool
 	}{
-		{"", "a", true}, {"", "x=1", true}, {"a b", "a", true}, {"a b", "b a", true}, {"x=1", "x=1 y=2", true},
-		{"a", "", false}, {"a", "a b", false}, {"a", "b", false}, {"x=1", "a", false}, {"a", "x=1", false}, {"x=1", "x=2", false}, {"x=1 y=2", "x=1", false},
+		{"", "a", true},
+		{"", "x=1", true},
+		{"a b", "a", true},
+		{"a b", "b a", true},
+		{"x=1", "x=1 y=2", true},
+		{"a", "", false},
+		{"a", "a b", false},
+		{"a", "b", false},
+		{"x=1", "a", false},
+		{"a", "x=1", false},
+		{"x=1", "x=2", false},
+		{"x=1 y=2", "x=1", false},
 	} {
 		old := stateWithSites(t, admittedBy(test.before), deny)
 		next := mustApply(t, old, transaction(admittedBy(test.after)))
@@ -57,8 +67,11 @@ func TestRevocationOfClusters(t *testing.T) {
 
 func TestRevocationOfHeldCluster(t *testing.T) {
 	for _, test := range []struct{ held, stored, remaining, want string }{
-		{"a b", "a b c", "a c", "a"}, {"", "a c", "a", "a"}, {"x=1", "y=2", "y=2 z=3", "x=1 y=2 z=3"},
-		{"b", "b c", "c", "none"}, {"x=1", "a b", "a", "none"},
+		{"a b", "a b c", "a c", "a"},
+		{"", "a c", "a", "a"},
+		{"x=1", "y=2", "y=2 z=3", "x=1 y=2 z=3"},
+		{"b", "b c", "c", "none"},
+		{"x=1", "a b", "a", "none"},
 	} {
 		s := stateWithSites(t, admittedBy(test.held))
 		s = mustApply(t, s, inWaves(admittedBy(test.stored)))

@@ -74,7 +74,9 @@ func (p *protection) keepsDenials(next *protection, client intent.Path) bool {
 		return false
 	}
 	callers := *after.ClientSpec()
-	callers.Access, callers.Until, callers.AdmittedBy = before.ClientSpec().Access, before.ClientSpec().Until, before.ClientSpec().AdmittedBy
+	callers.Access = before.ClientSpec().Access
+	callers.Until = before.ClientSpec().Until
+	callers.AdmittedBy = before.ClientSpec().AdmittedBy
 	keepsCallers := intent.IsSameEncoded(&callers, before.Spec) && p.state.PodLabels(before) == next.state.PodLabels(after) &&
 		plan.ClientAccount(p.state, before) == plan.ClientAccount(next.state, after) &&
 		slices.Equal(p.state.ClientNamespaces(before), next.state.ClientNamespaces(after))
