@@ -64,135 +64,46 @@ func TestCostFigures(t *testing.T) {
 	table.print(cases)
 }
 
-// A costCase is a cluster with ten services in each team's namespace. A service has two clients in its own team, and
-// one in the next team.
-type costCase struct {
-	name         string
-	local        int    // the number of services
-	gateway      string // the address of a data center with ten more services, which the first team calls; may be empty
-	isByHand     bool
-	isScoped     bool // a sidecar receives only the hosts that its namespace calls
-	omitsReports bool
-	failsOver    bool // the local services also run in the data center
+// TestCrowdFigures measures what istiod sends to 100 simulated sidecars, and a real sidecar's heap beside them.
+func TestCrowdFigures(t *testing.T) {
+	cases := []costCase{
+		{name: "by hand", local: 100, isByHand: true},
+		{name: "without reports", local: 100, omitsReports: true},
+		{name: "default", local: 100},
+		{name: "by hand with Sidecars", local: 100, isByHand: true, isScoped: true},
+		{name: "sidecarScope", local: 100, isScoped: true},
+	}
+	table := &costTable{samples: map[costCell][]float64{}}
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			record := func(figure string, value float64) { table.add(costCell{c.name, figure}, value) }
+			crowd := newCrowd(t, c.start(t, mesh.NewWithFacts(t)), 1)
+			record("a real sidecar's heap, MB", heapBytes(t, crowd.cluster.Pod(t, mesh.PodConfig{App: "s1", Namespace: "team0"}))/1e6)
+			for _, step := range crowd.steps(t) {
+				before := allocatedBytes(t, crowd.cluster)
+				sent := crowd.measure(t, step)
+				record(step.name+": a sidecar's listeners, kB", float64(sent.listeners)/1e3)
+				record(step.name+": sent, MB", float64(sent.total)/1e6)
+				record(step.name+": sent without repetitions, MB", float64(sent.distinct)/1e6)
+				record(step.name+": istiod's allocations, MB", (allocatedBytes(t, crowd.cluster)-before)/1e6)
+			}
+		})
+	}
+	table.print(cases)
 }
 
-const teamSize = 10
-
-// A costService is the number of a service. One in five uses TCP, and the others use ten different HTTP ports.
-type costService int
-
-func (s costService) app() string  { return fmt.Sprint("s", int(s)) }
-func (s costService) team() string { return fmt.Sprint("team", int(s)/teamSize) }
-
-func (s costService) port() (number int, protocol string) {
-	if s%5 == 4 {
-		return 5432, "TCP"
-	}
-	return 8080 + int(s)/2%10, "HTTP"
-}
-
-func (c costCase) clientsOf(s costService) []costService {
-	if int(s) >= c.local {
-		return []costService{1}
-	}
-	first := s / teamSize * teamSize
-	return []costService{first + (s+1)%teamSize, first + (s+2)%teamSize, (s + teamSize) % costService(c.local)}
-}
-
-// protection returns the policy or the intent that lets the clients of s read /items/* and path.
-func (c costCase) protection(s costService, path string) string {
-	port, protocol := s.port()
-	operation, allow := "", ""
-	if protocol == "HTTP" {
-		operation = fmt.Sprintf(`to: [{operation: {methods: [GET], paths: ["/items/*", %q]}}]`, path)
-		allow = fmt.Sprintf(`allow: ["GET /items/*", "GET %s"]`, path)
-	}
-	rules, clients := "", ""
-	for _, from := range c.clientsOf(s) {
-		rules += fmt.Sprintf("{from: [{source: {principals: [a.example/ns/%s/sa/%s]}}], %s},", from.team(), from.app(), operation)
-		clients += fmt.Sprintf("{name: %s, group: %s, %s},", from.app(), from.team(), allow)
-	}
-	if c.isByHand {
-		return teamObject("security.istio.io/v1", "AuthorizationPolicy", s, "selector: {matchLabels: {app: "+s.app()+"}}, rules: ["+rules+"]")
-	}
-	scope := ""
-	if c.failsOver {
-		scope = "scope: fleet"
-	}
-	return fmt.Sprintf(`
----
-{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s, project: p, group: %s},
-  spec: {port: %d, targetPort: %[3]d, protocol: %s, clients: [%s], %s}}`, s.app(), s.team(), port, protocol, clients, scope)
-}
-
-func teamObject(apiVersion, kind string, s costService, spec string) string {
-	return fmt.Sprintf("\n---\n{apiVersion: %s, kind: %s, metadata: {name: %s, namespace: %s}, spec: {%s}}", apiVersion, kind, s.app(), s.team(), spec)
-}
-
-// teamDocument returns the Group or the handwritten Sidecar, if any, of the team whose first service is first.
-func (c costCase) teamDocument(first costService) string {
-	if c.isByHand && !c.isScoped {
-		return ""
-	}
-	if c.isByHand {
-		called := (first + costService(c.local) - teamSize) % costService(c.local)
-		return teamObject("networking.istio.io/v1", "Sidecar", first, `egress: [{hosts: ["./*", "istio-system/*", "`+called.team()+`/*"]}]`)
-	}
-	apps, names, clusters := "", "", "a"
-	for s := first; s < first+teamSize; s++ {
-		apps += fmt.Sprintf("%s: {labels: {app: %[1]s}},", s.app())
-		names += s.app() + ","
-	}
-	if int(first) >= c.local {
-		clusters = "dc"
-	} else if c.failsOver {
-		clusters = "a, dc"
-	}
-	return fmt.Sprintf(`
----
-{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: %s, project: p},
-  spec: {namespace: %[1]s, sidecarScope: %t, apps: {%s}, placements: [{apps: [%s], clusters: [%s]}]}}`, first.team(), c.isScoped, apps, names, clusters)
-}
-
-// documents returns the cluster's Kubernetes Services, and all policies or intents.
-func (c costCase) documents() (services, protections string) {
-	count := c.local
-	if c.isByHand {
-		protections = `{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: default, namespace: istio-system},
-  spec: {mtls: {mode: STRICT}}}`
-	}
-	if c.gateway != "" {
-		count += teamSize
-		protections = `{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: dc}, spec: {network: dc, region: south,
-  trustDomain: dc.example, gateways: [{name: istio-eastwestgateway, role: eastwest, addresses: [` + c.gateway + `]}]}}`
-	}
-	for s := range costService(count) {
-		if s%teamSize == 0 {
-			protections += c.teamDocument(s)
-		}
-		protections += c.protection(s, "/")
-		if port, protocol := s.port(); int(s) < c.local {
-			services += teamObject("v1", "Service", s, fmt.Sprintf("selector: {app: %s}, ports: [{name: %s, port: %d}]", s.app(), strings.ToLower(protocol), port))
-		}
-	}
-	return services, "---\n" + protections
+// allocatedBytes returns how much memory istiod has allocated since it started.
+func allocatedBytes(t *testing.T, c *costCluster) float64 {
+	t.Helper()
+	_, rest, _ := strings.Cut(c.Call("GET", "http://127.0.0.1:15014/metrics").Body, "\ngo_memstats_alloc_bytes_total ")
+	value, _, _ := strings.Cut(rest, "\n")
+	return parseNumber(t, value)
 }
 
 func (c costCase) measure(t *testing.T, m *mesh.Mesh, record func(figure string, value float64)) {
-	cluster := m.AddCluster(t, mesh.ClusterConfig{
-		Name: "a", Region: "north", Zone: "north-1", TrustDomain: "a.example", Fields: "istio: {version: 1.31.0}",
-		ReportsFailedCalls: !c.isByHand && !c.omitsReports,
-	})
-	cluster.Kubectl(t, "delete telemetry,destinationrule --all -n istio-system")
-	apply := func(documents string) { m.Apply(t, documents) }
-	remove := func(s costService) { m.Hub.Delete(t, "/v2/projects/p/groups/"+s.team()+"/services/"+s.app()) }
-	if c.isByHand {
-		apply = func(documents string) { cluster.Apply(t, documents) }
-		remove = func(s costService) { cluster.Kubectl(t, "delete authorizationpolicy "+s.app()+" -n "+s.team()) }
-	}
-	services, protections := c.documents()
-	cluster.Apply(t, services)
-	apply(protections)
+	cluster := c.start(t, m)
+	apply := func(documents string) { cluster.protect(t, documents) }
+	remove := func(s costService) { cluster.unprotect(t, s) }
 	istiod := cluster.IstiodPID()
 	awaitIdle(t, istiod)
 	server := cluster.Pod(t, mesh.PodConfig{App: "s0", Namespace: "team0"})
@@ -222,7 +133,7 @@ func (c costCase) measure(t *testing.T, m *mesh.Mesh, record func(figure string,
 		record(name+": istiod's CPU ms", milliseconds(cpuTime(t, istiod)-istiodTime))
 		record(name+": kB sent to the sidecar", (receivedConfigBytes(t, client)-received)/1e3)
 	}
-	other := costService(c.local - 2) // another team's HTTP service, which has a client in the sidecar's namespace
+	other := c.otherService()
 	change("a rule changes", func() { apply(c.protection(other, "/new")) })
 	change("a protection is removed", func() { remove(other) })
 	change("a service is protected", func() { apply(c.protection(other, "/")) })
