@@ -41,7 +41,7 @@ func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFi
 	fields := object{
 		"access_log": []any{object{
 			"name":   "envoy.access_loggers.file",
-			"filter": object{"or_filter": object{"filters": matchDryRunDenials(rbacFilter)}},
+			"filter": matchAny(matchDryRunDenials(rbacFilter)...),
 			"typed_config": object{
 				"@type":      "type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog",
 				"path":       "/dev/stdout",

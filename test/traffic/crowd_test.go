@@ -20,8 +20,8 @@ func TestSidecarBudgets(t *testing.T) {
 		listeners int   // kB for a sidecar
 		steps     []int // kB for all sidecars, in each of crowd.steps
 	}{
-		{costCase{name: "default", local: 100}, 1, []int{1, 1, 1, 1}},
-		{costCase{name: "sidecarScope", local: 100, isScoped: true}, 1, []int{1, 0, 1, 1}},
+		{costCase{name: "default", local: 100}, 76, []int{3100, 1400, 750, 750}},
+		{costCase{name: "sidecarScope", local: 100, isScoped: true}, 63, []int{1500, 0, 300, 300}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			crowd := newCrowd(t, test.start(t, mesh.NewWithFacts(t)), teamSize)

@@ -29,8 +29,9 @@ import (
 func TestUpgrade(t *testing.T) {
 	old, next := meshwright.Binary(t), repository.Binary(t, "meshwright", "TEST_NEXT_MESHWRIGHT", "build")
 	m := mesh.NewReplicated(t)
-	a := m.AddCluster(t, mesh.ClusterConfig{Name: "a", HasAgent: true})
-	b := m.Cluster(t, "b")
+	const reports = `reportFailedCalls: true, failedCallsAddress: "127.0.0.1:15019"` // the filter is in every listener, although nobody receives
+	a := m.AddCluster(t, mesh.ClusterConfig{Name: "a", HasAgent: true, Fields: reports})
+	b := m.AddCluster(t, mesh.ClusterConfig{Name: "b", Region: "north", Zone: "north-2", Fields: reports})
 	a.Service(t, "catalog")
 	server, intern := a.Pod(t, mesh.PodConfig{App: "catalog"}), a.Pod(t, mesh.PodConfig{App: "intern"})
 	catalog := func(fields string) string {
@@ -61,8 +62,8 @@ func TestUpgrade(t *testing.T) {
 
 	backup := filepath.Join(t.TempDir(), "upgrade.backup")
 	m.Hub.Run(t, "", "admin", "backup", "--out", backup)
-	if diff := cmp.Diff(renderBackup(t, old, backup), renderBackup(t, next, backup)); diff != "" {
-		t.Errorf("the preview shows changes (-old +new):\n%s", diff)
+	if diff := diffObjects(renderBackup(t, old, backup), renderBackup(t, next, backup)); diff != "" {
+		t.Errorf("the preview shows other changes than expected (-old +new):\n%s", diff)
 	}
 
 	nodes := m.Nodes(t)
@@ -76,7 +77,7 @@ func TestUpgrade(t *testing.T) {
 		node.WaitReady(t)
 		writer.awaitWrites(t)
 		load.awaitAnswers(t, []*mesh.Pod{server})
-		if diff := cmp.Diff(before, bundles(node)); diff != "" {
+		if diff := diffObjects(before, bundles(node)); diff != "" {
 			t.Errorf("node %d generates other objects (-old +new):\n%s", i, diff)
 		}
 	}
@@ -95,7 +96,33 @@ func TestUpgrade(t *testing.T) {
 	a.Agent.WaitReady(t)
 	reconnect()
 	wait.True(t, "the new agent to connect", func() bool { return a.Agent.Status(t).Connected })
+	mesh.Await(t, "all sidecars to replace the earlier filter for failed calls", func() error {
+		for _, pod := range []*mesh.Pod{server, cases[0].from, cases[1].from} {
+			if strings.Contains(pod.Admin(t, "config_dump?resource=dynamic_listeners&mask=active_state"), earlierFilter) {
+				return errors.New(pod.Name + " still has it")
+			}
+		}
+		return nil
+	})
 	load.awaitAnswers(t, []*mesh.Pod{server})
+}
+
+// earlierFilter is part of the filter for failed calls of 162b4b00, and of no other object.
+const earlierFilter = `"key": "upstream"`
+
+// diffObjects compares two lists of objects in YAML. The filter for failed calls of 162b4b00 must have changed, and nothing else.
+func diffObjects(old, next string) string {
+	before, after := strings.Split(old, "---\n"), strings.Split(next, "---\n")
+	for i := range min(len(before), len(after)) {
+		const name = "name: mw-failed-calls\n"
+		if strings.Contains(before[i], name) && strings.Contains(before[i], "key: upstream\n") {
+			if before[i] == after[i] || !strings.Contains(after[i], name) {
+				return "the filter for failed calls has not been replaced"
+			}
+			before[i] = after[i]
+		}
+	}
+	return cmp.Diff(before, after)
 }
 
 func renderBackup(t *testing.T, program, backup string) string {

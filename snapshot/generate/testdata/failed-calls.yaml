@@ -45,6 +45,7 @@ spec:
         wait_for_warm_on_init: false
   - applyTo: NETWORK_FILTER
     match:
+      context: SIDECAR_OUTBOUND
       listener:
         filterChain:
           filter:
@@ -69,7 +70,118 @@ spec:
                             default_value: 400
                             runtime_key: meshwright.unset
                     - extension_filter:
-                        name: envoy.access_loggers.extension_filters.cel
+                        typed_config:
+                          '@type': type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                          expression: response.code_details != 'via_upstream'
+                - response_flag_filter:
+                    flags:
+                    - UH
+                    - UF
+                    - UC
+                    - UO
+                    - UT
+                    - NR
+                    - NC
+            typed_config:
+              '@type': type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig
+              attributes:
+                values:
+                - key: dst
+                  value:
+                    string_value: '%DOWNSTREAM_LOCAL_ADDRESS%'
+                - key: flags
+                  value:
+                    string_value: '%RESPONSE_FLAGS%'
+                - key: cluster
+                  value:
+                    string_value: '%UPSTREAM_CLUSTER_RAW%'
+                - key: failure
+                  value:
+                    string_value: '%UPSTREAM_TRANSPORT_FAILURE_REASON%'
+                - key: details
+                  value:
+                    string_value: '%RESPONSE_CODE_DETAILS%'
+                - key: method
+                  value:
+                    string_value: '%REQ(:METHOD):10%'
+                - key: path
+                  value:
+                    string_value: '%PATH(NQ):100%'
+                - key: host
+                  value:
+                    string_value: '%REQ(:AUTHORITY):100%'
+              common_config:
+                grpc_service:
+                  envoy_grpc:
+                    cluster_name: meshwright-agent
+                log_name: meshwright
+                transport_api_version: V3
+  - applyTo: LISTENER
+    match:
+      context: SIDECAR_OUTBOUND
+      proxy:
+        proxyVersion: ^(1\.([3-9]\d|\d{3,})|[2-9]|\d{2,})\b
+    patch:
+      operation: MERGE
+      value:
+        access_log:
+        - filter:
+            response_flag_filter:
+              flags:
+              - UH
+              - UF
+              - UO
+              - NR
+              - NC
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig
+            attributes:
+              values:
+              - key: dst
+                value:
+                  string_value: '%DOWNSTREAM_LOCAL_ADDRESS%'
+              - key: flags
+                value:
+                  string_value: '%RESPONSE_FLAGS%'
+              - key: cluster
+                value:
+                  string_value: '%UPSTREAM_CLUSTER_RAW%'
+              - key: failure
+                value:
+                  string_value: '%UPSTREAM_TRANSPORT_FAILURE_REASON%'
+            common_config:
+              grpc_service:
+                envoy_grpc:
+                  cluster_name: meshwright-agent
+              log_name: meshwright
+              transport_api_version: V3
+  - applyTo: NETWORK_FILTER
+    match:
+      context: SIDECAR_INBOUND
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.http_connection_manager
+      proxy:
+        proxyVersion: ^(1\.([3-9]\d|\d{3,})|[2-9]|\d{2,})\b
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          access_log:
+          - filter:
+              or_filter:
+                filters:
+                - and_filter:
+                    filters:
+                    - status_code_filter:
+                        comparison:
+                          op: GE
+                          value:
+                            default_value: 400
+                            runtime_key: meshwright.unset
+                    - extension_filter:
                         typed_config:
                           '@type': type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
                           expression: response.code_details != 'via_upstream'
@@ -109,44 +221,25 @@ spec:
                       value:
                         string_match:
                           exact: denied
-            name: envoy.access_loggers.open_telemetry
             typed_config:
               '@type': type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig
               attributes:
                 values:
-                - key: caller
-                  value:
-                    string_value: '%DOWNSTREAM_PEER_URI_SAN%'
-                - key: src
-                  value:
-                    string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
                 - key: dst
                   value:
                     string_value: '%DOWNSTREAM_LOCAL_ADDRESS%'
-                - key: sni
-                  value:
-                    string_value: '%REQUESTED_SERVER_NAME%'
-                - key: cluster
-                  value:
-                    string_value: '%UPSTREAM_CLUSTER_RAW%'
-                - key: upstream
-                  value:
-                    string_value: '%UPSTREAM_HOST%'
                 - key: flags
                   value:
                     string_value: '%RESPONSE_FLAGS%'
-                - key: failure
+                - key: src
                   value:
-                    string_value: '%UPSTREAM_TRANSPORT_FAILURE_REASON%'
+                    string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
+                - key: caller
+                  value:
+                    string_value: '%DOWNSTREAM_PEER_URI_SAN%'
                 - key: details
                   value:
                     string_value: '%RESPONSE_CODE_DETAILS%'
-                - key: code
-                  value:
-                    string_value: '%RESPONSE_CODE%'
-                - key: host
-                  value:
-                    string_value: '%REQ(:AUTHORITY):100%'
                 - key: method
                   value:
                     string_value: '%REQ(:METHOD):10%'
@@ -167,6 +260,7 @@ spec:
                 transport_api_version: V3
   - applyTo: NETWORK_FILTER
     match:
+      context: SIDECAR_INBOUND
       listener:
         filterChain:
           filter:
@@ -190,7 +284,6 @@ spec:
                     - NR
                     - NC
                 - extension_filter:
-                    name: envoy.access_loggers.extension_filters.cel
                     typed_config:
                       '@type': type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
                       expression: connection.termination_details.startsWith('rbac_access_denied')
@@ -212,32 +305,266 @@ spec:
                       value:
                         string_match:
                           exact: denied
-            name: envoy.access_loggers.open_telemetry
             typed_config:
               '@type': type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig
               attributes:
                 values:
-                - key: caller
-                  value:
-                    string_value: '%DOWNSTREAM_PEER_URI_SAN%'
-                - key: src
-                  value:
-                    string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
                 - key: dst
                   value:
                     string_value: '%DOWNSTREAM_LOCAL_ADDRESS%'
-                - key: sni
-                  value:
-                    string_value: '%REQUESTED_SERVER_NAME%'
-                - key: cluster
-                  value:
-                    string_value: '%UPSTREAM_CLUSTER_RAW%'
-                - key: upstream
-                  value:
-                    string_value: '%UPSTREAM_HOST%'
                 - key: flags
                   value:
                     string_value: '%RESPONSE_FLAGS%'
+                - key: src
+                  value:
+                    string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
+                - key: caller
+                  value:
+                    string_value: '%DOWNSTREAM_PEER_URI_SAN%'
+                - key: details
+                  value:
+                    string_value: '%CONNECTION_TERMINATION_DETAILS%'
+                - key: audit
+                  value:
+                    string_value: '%DYNAMIC_METADATA(envoy.filters.network.rbac:istio_dry_run_allow_shadow_engine_result)%'
+                - key: auditDeny
+                  value:
+                    string_value: '%DYNAMIC_METADATA(envoy.filters.network.rbac:istio_dry_run_deny_shadow_engine_result)%'
+              common_config:
+                grpc_service:
+                  envoy_grpc:
+                    cluster_name: meshwright-agent
+                log_name: meshwright
+                transport_api_version: V3
+          access_log_options:
+            access_log_flush_interval: 30s
+  - applyTo: LISTENER
+    match:
+      context: SIDECAR_INBOUND
+      proxy:
+        proxyVersion: ^(1\.([3-9]\d|\d{3,})|[2-9]|\d{2,})\b
+    patch:
+      operation: MERGE
+      value:
+        access_log:
+        - filter:
+            or_filter:
+              filters:
+              - response_flag_filter:
+                  flags:
+                  - NR
+              - extension_filter:
+                  typed_config:
+                    '@type': type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                    expression: (connection.transport_failure_reason.startsWith('TLS_error:')
+                      && connection.transport_failure_reason.contains('SSL routines'))
+                      || connection.transport_failure_reason.endsWith('SDS')
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig
+            attributes:
+              values:
+              - key: dst
+                value:
+                  string_value: '%DOWNSTREAM_LOCAL_ADDRESS%'
+              - key: flags
+                value:
+                  string_value: '%RESPONSE_FLAGS%'
+              - key: src
+                value:
+                  string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
+              - key: handshake
+                value:
+                  string_value: '%DOWNSTREAM_TRANSPORT_FAILURE_REASON%'
+            common_config:
+              grpc_service:
+                envoy_grpc:
+                  cluster_name: meshwright-agent
+              log_name: meshwright
+              transport_api_version: V3
+  - applyTo: NETWORK_FILTER
+    match:
+      context: GATEWAY
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.http_connection_manager
+      proxy:
+        proxyVersion: ^(1\.([3-9]\d|\d{3,})|[2-9]|\d{2,})\b
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          access_log:
+          - filter:
+              or_filter:
+                filters:
+                - and_filter:
+                    filters:
+                    - status_code_filter:
+                        comparison:
+                          op: GE
+                          value:
+                            default_value: 400
+                            runtime_key: meshwright.unset
+                    - extension_filter:
+                        typed_config:
+                          '@type': type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                          expression: response.code_details != 'via_upstream'
+                - response_flag_filter:
+                    flags:
+                    - UH
+                    - UF
+                    - UC
+                    - UO
+                    - UT
+                    - NR
+                    - NC
+                - metadata_filter:
+                    match_if_key_not_found: false
+                    matcher:
+                      filter: envoy.filters.http.rbac
+                      path:
+                      - key: enforced_engine_result
+                      value:
+                        string_match:
+                          exact: denied
+                - metadata_filter:
+                    match_if_key_not_found: false
+                    matcher:
+                      filter: envoy.filters.http.rbac
+                      path:
+                      - key: istio_dry_run_allow_shadow_engine_result
+                      value:
+                        string_match:
+                          exact: denied
+                - metadata_filter:
+                    match_if_key_not_found: false
+                    matcher:
+                      filter: envoy.filters.http.rbac
+                      path:
+                      - key: istio_dry_run_deny_shadow_engine_result
+                      value:
+                        string_match:
+                          exact: denied
+            typed_config:
+              '@type': type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig
+              attributes:
+                values:
+                - key: dst
+                  value:
+                    string_value: '%DOWNSTREAM_LOCAL_ADDRESS%'
+                - key: flags
+                  value:
+                    string_value: '%RESPONSE_FLAGS%'
+                - key: src
+                  value:
+                    string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
+                - key: sni
+                  value:
+                    string_value: '%REQUESTED_SERVER_NAME%'
+                - key: caller
+                  value:
+                    string_value: '%DOWNSTREAM_PEER_URI_SAN%'
+                - key: cluster
+                  value:
+                    string_value: '%UPSTREAM_CLUSTER_RAW%'
+                - key: failure
+                  value:
+                    string_value: '%UPSTREAM_TRANSPORT_FAILURE_REASON%'
+                - key: details
+                  value:
+                    string_value: '%RESPONSE_CODE_DETAILS%'
+                - key: method
+                  value:
+                    string_value: '%REQ(:METHOD):10%'
+                - key: path
+                  value:
+                    string_value: '%PATH(NQ):100%'
+                - key: host
+                  value:
+                    string_value: '%REQ(:AUTHORITY):100%'
+                - key: audit
+                  value:
+                    string_value: '%DYNAMIC_METADATA(envoy.filters.http.rbac:istio_dry_run_allow_shadow_engine_result)%'
+                - key: auditDeny
+                  value:
+                    string_value: '%DYNAMIC_METADATA(envoy.filters.http.rbac:istio_dry_run_deny_shadow_engine_result)%'
+              common_config:
+                grpc_service:
+                  envoy_grpc:
+                    cluster_name: meshwright-agent
+                log_name: meshwright
+                transport_api_version: V3
+  - applyTo: NETWORK_FILTER
+    match:
+      context: GATEWAY
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.tcp_proxy
+      proxy:
+        proxyVersion: ^(1\.([3-9]\d|\d{3,})|[2-9]|\d{2,})\b
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy
+          access_log:
+          - filter:
+              or_filter:
+                filters:
+                - response_flag_filter:
+                    flags:
+                    - UH
+                    - UF
+                    - UO
+                    - NR
+                    - NC
+                - extension_filter:
+                    typed_config:
+                      '@type': type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                      expression: connection.termination_details.startsWith('rbac_access_denied')
+                - metadata_filter:
+                    match_if_key_not_found: false
+                    matcher:
+                      filter: envoy.filters.network.rbac
+                      path:
+                      - key: istio_dry_run_allow_shadow_engine_result
+                      value:
+                        string_match:
+                          exact: denied
+                - metadata_filter:
+                    match_if_key_not_found: false
+                    matcher:
+                      filter: envoy.filters.network.rbac
+                      path:
+                      - key: istio_dry_run_deny_shadow_engine_result
+                      value:
+                        string_match:
+                          exact: denied
+            typed_config:
+              '@type': type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig
+              attributes:
+                values:
+                - key: dst
+                  value:
+                    string_value: '%DOWNSTREAM_LOCAL_ADDRESS%'
+                - key: flags
+                  value:
+                    string_value: '%RESPONSE_FLAGS%'
+                - key: src
+                  value:
+                    string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
+                - key: sni
+                  value:
+                    string_value: '%REQUESTED_SERVER_NAME%'
+                - key: caller
+                  value:
+                    string_value: '%DOWNSTREAM_PEER_URI_SAN%'
+                - key: cluster
+                  value:
+                    string_value: '%UPSTREAM_CLUSTER_RAW%'
                 - key: failure
                   value:
                     string_value: '%UPSTREAM_TRANSPORT_FAILURE_REASON%'
@@ -260,6 +587,7 @@ spec:
             access_log_flush_interval: 30s
   - applyTo: LISTENER
     match:
+      context: GATEWAY
       proxy:
         proxyVersion: ^(1\.([3-9]\d|\d{3,})|[2-9]|\d{2,})\b
     patch:
@@ -273,29 +601,27 @@ spec:
                   flags:
                   - NR
               - extension_filter:
-                  name: envoy.access_loggers.extension_filters.cel
                   typed_config:
                     '@type': type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
                     expression: (connection.transport_failure_reason.startsWith('TLS_error:')
                       && connection.transport_failure_reason.contains('SSL routines'))
                       || connection.transport_failure_reason.endsWith('SDS')
-          name: envoy.access_loggers.open_telemetry
           typed_config:
             '@type': type.googleapis.com/envoy.extensions.access_loggers.open_telemetry.v3.OpenTelemetryAccessLogConfig
             attributes:
               values:
-              - key: src
-                value:
-                  string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
               - key: dst
                 value:
                   string_value: '%DOWNSTREAM_LOCAL_ADDRESS%'
-              - key: sni
-                value:
-                  string_value: '%REQUESTED_SERVER_NAME%'
               - key: flags
                 value:
                   string_value: '%RESPONSE_FLAGS%'
+              - key: src
+                value:
+                  string_value: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT%'
+              - key: sni
+                value:
+                  string_value: '%REQUESTED_SERVER_NAME%'
               - key: handshake
                 value:
                   string_value: '%DOWNSTREAM_TRANSPORT_FAILURE_REASON%'
