@@ -98,12 +98,8 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest, hu
 	tracker.RecordReport(cluster, hash, revision, report)
 	out = &agentpb.ReportResponse{}
 	if in.WorkloadsDigest != "" {
-		workloads, err := s.workloads.encode(s.config.Store.State(), cluster)
-		if err != nil {
+		if out.Workloads, err = s.workloads.update(s.config.Store.State(), cluster, in.WorkloadsDigest); err != nil {
 			return nil, status.Errorf(codes.Internal, "encode the workloads: %v", err)
-		}
-		if agentpb.Digest(workloads) != in.WorkloadsDigest {
-			out.Workloads = workloads
 		}
 	}
 	return out, nil

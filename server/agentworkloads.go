@@ -56,20 +56,32 @@ func (w *agentWorkloads) compute(st *state.State, cluster intent.Path) ([]byte, 
 	return text, given, err
 }
 
-// encode returns the cluster's list of workloads as JSON, for the response to the agent's report. It also records
-// the list as sent.
-func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, error) {
+// update returns the cluster's list of workloads as JSON, for the response to the agent's report, or nil if the list with the
+// agent's digest is current. It also records the list as sent.
+func (w *agentWorkloads) update(st *state.State, cluster intent.Path, digest string) ([]byte, error) {
+	if given := w.givenTo(cluster); given != nil && given.digest == digest && given.inputs == given.inputsIn(st) {
+		return nil, nil
+	}
 	text, given, err := w.compute(st, cluster)
 	w.given.Store(cluster, given)
+	if given.digest == digest {
+		return nil, err
+	}
 	return text, err
+}
+
+// givenTo returns the list that was last sent to a cluster's agent, or nil.
+func (w *agentWorkloads) givenTo(cluster intent.Path) *givenWorkloads {
+	value, _ := w.given.Load(cluster)
+	given, _ := value.(*givenWorkloads)
+	return given
 }
 
 // areOutdated reports whether the cluster's list of workloads in st differs from the list that was last sent to
 // its agent. It returns false if no list has been sent yet.
 func (w *agentWorkloads) areOutdated(st *state.State, cluster intent.Path) bool {
-	value, _ := w.given.Load(cluster)
-	given, ok := value.(*givenWorkloads)
-	if !ok || given.inputs == given.inputsIn(st) {
+	given := w.givenTo(cluster)
+	if given == nil || given.inputs == given.inputsIn(st) {
 		return false
 	}
 	_, current, err := w.compute(st, cluster)

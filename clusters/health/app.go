@@ -16,9 +16,9 @@ type podNeeds struct {
 }
 
 func newPodNeeds(c *class) *podNeeds {
-	n := &podNeeds{hasRemoteCallers: len(c.callers.clusters) > 0}
+	n := &podNeeds{apps: make([]placedApp, 0, len(c.apps)), hasRemoteCallers: len(c.callers.clusters) > 0}
 	for _, a := range c.apps {
-		n.apps = append(n.apps, placedApp{&app{workloads: a.workloads, called: a.called}, a.dataPlane})
+		n.apps = append(n.apps, placedApp{a.pods, a.dataPlane})
 	}
 	return n
 }
@@ -61,13 +61,20 @@ func examineApps(cluster intent.Path, pods *podNeeds, record *v1.ClusterSpec, fa
 	return appResults{pods, record, facts, e.findings, e.undeployed}
 }
 
-type comparisonKey struct{ old, next *podNeeds }
+type comparisonKey struct{ old, next *app }
 
-// areEqual compares two versions of a class once for all of its clusters.
+// areEqual compares two versions of a class. It compares each app once for all of its clusters.
 func (c *revisionCache) areEqual(old, next *podNeeds) bool {
-	key := comparisonKey{old, next}
-	if _, isKnown := c.comparisons[key]; !isKnown {
-		c.comparisons[key] = reflect.DeepEqual(old, next)
+	if old == nil || old == next {
+		return old == next
 	}
-	return c.comparisons[key]
+	return old.hasRemoteCallers == next.hasRemoteCallers && slices.EqualFunc(old.apps, next.apps, func(a, b placedApp) bool {
+		key := comparisonKey{a.app, b.app}
+		isEqual, isKnown := c.comparisons[key]
+		if !isKnown {
+			isEqual = reflect.DeepEqual(a.app, b.app)
+			c.comparisons[key] = isEqual
+		}
+		return isEqual && a.dataPlane == b.dataPlane
+	})
 }

@@ -2,7 +2,6 @@ package state
 
 import (
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -83,12 +82,17 @@ func NewSelectionKey(selector intent.ClusterSelector) SelectionKey {
 	if selector.Selector == nil {
 		return key
 	}
-	terms := make([]string, 0, 4)
-	for name, value := range selector.Selector.MatchLabels {
-		terms = append(terms, name+"\x00"+value)
+	names := make([]string, 0, 4)
+	for name := range selector.Selector.MatchLabels {
+		names = append(names, name)
 	}
-	slices.Sort(terms)
-	key.labels = strings.Join(terms, "\x00")
+	slices.Sort(names)
+	text := make([]byte, 0, 128) // on the stack, so that a key costs one allocation
+	for _, name := range names {
+		text = append(append(text, name...), 0)
+		text = append(append(text, selector.Selector.MatchLabels[name]...), 0)
+	}
+	key.labels = string(text)
 	return key
 }
 

@@ -129,9 +129,14 @@ func HasAmbientClient(st *state.State, svc, cluster *intent.Object) bool {
 // hasRemoteClient reports whether a client with sidecars may call from another cluster.
 func (p *service) hasRemoteClient() bool {
 	return slices.ContainsFunc(p.clients, func(c Client) bool {
-		return slices.ContainsFunc(p.callersOf(&c), func(on intent.Path) bool {
-			return on != p.cluster.Path && !ClientPlane(p.state, p.state.Get(c.Path), p.state.Get(on)).HasZtunnel()
-		})
+		return IsRemoteClient(p.state, p.state.Get(c.Path), p.callersOf(&c), p.cluster.Path)
+	})
+}
+
+// IsRemoteClient reports whether a client that may call server from the clusters in callers needs the server's east-west gateway.
+func IsRemoteClient(st *state.State, client *intent.Object, callers []intent.Path, server intent.Path) bool {
+	return slices.ContainsFunc(callers, func(on intent.Path) bool {
+		return on != server && !ClientPlane(st, client, st.Get(on)).HasZtunnel()
 	})
 }
 
