@@ -46,7 +46,7 @@ func TestAllocations(t *testing.T) {
 	least := map[string]uint64{}
 	fleets := map[string][]operation{
 		"company": companyOperations(), "chain": chainOperations(), "20 sites": carrierOperations(20), "80 sites": carrierOperations(80),
-		"manufacturer": manufacturerOperations(),
+		"manufacturer": manufacturerOperations(), "trust domains": trustDomainOperations(),
 	}
 	synctest.Test(t, func(t *testing.T) {
 		for range 3 {
@@ -132,6 +132,17 @@ func manufacturerOperations() (operations []operation) {
 		operations = append(operations, op)
 	}
 	return operations
+}
+
+// trustDomainOperations are those of a manufacturer that cost more if each plant has its own trust domain.
+func trustDomainOperations() []operation {
+	const apply = "apply -f -"
+	manufacturer := fleettest.Manufacturer{Plants: 40, Teams: 2, HasTrustDomains: true}
+	return []operation{
+		{name: "first apply", command: apply, input: manufacturer.Documents()},
+		{name: "plan a plant", command: apply + " --dry-run", input: manufacturer.Plant(manufacturer.Plants)},
+		{name: "quarantine a plant", command: "cluster quarantine plant-2"},
+	}
 }
 
 func chainOperations() []operation {

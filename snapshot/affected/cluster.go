@@ -49,7 +49,7 @@ func ChangedClusters(
 	}
 	callers := findCallerChanges(old, next, ofIntents)
 	p := &peerFinder{states: []*state.State{old, next}, touched: slices.Sorted(maps.Keys(touched)), units: slices.Clone(units)}
-	p.patterns = servicesWithChangedPatterns(old, next, WithoutUnusedLabels(old, next, changes))
+	p.patterns = ServicesWithChangedPatterns(old, next, WithoutUnusedLabels(old, next, changes))
 	return units, touched, func(st *state.State, unit *intent.Object) []intent.Path {
 		_, isByIntent := slices.BinarySearch(byIntents, unit.Path)
 		if path := unit.Path; path.Kind() == intent.KindIstioResource {

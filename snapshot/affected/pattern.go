@@ -10,10 +10,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// servicesWithChangedPatterns returns the services whose trust domain patterns differ because a cluster has
+// ServicesWithChangedPatterns returns the services whose trust domain patterns differ because a cluster has
 // changed. That cluster may be unrelated to the services, because a pattern must exclude every unrelated
 // cluster that it would match.
-func servicesWithChangedPatterns(old, next *state.State, changes []state.Change) (services []intent.Path) {
+func ServicesWithChangedPatterns(old, next *state.State, changes []state.Change) (services []intent.Path) {
 	if !slices.ContainsFunc(changes, topology.MayChangePatterns) {
 		return nil
 	}

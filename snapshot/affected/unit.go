@@ -127,7 +127,7 @@ func (f *finder) addChanges(old, next *state.State, changes []state.Change) {
 		f.addChoosers(topology.SelectingDifferently(old, relabeled...))
 		f.addChoosers(topology.SelectingDifferently(next, relabeled...))
 	}
-	f.add(servicesWithChangedPatterns(old, next, changes)...)
+	f.add(ServicesWithChangedPatterns(old, next, changes)...)
 	if f.includesCallers { // a shared account affects only the policies on a service's own clusters
 		f.addAppsSharingAccounts(old, next, changes)
 	}

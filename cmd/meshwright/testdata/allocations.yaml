@@ -48,3 +48,6 @@ manufacturer, plan a plant: 100896
 manufacturer, quarantine a plant: 48992
 manufacturer, the whole graph: 478054
 manufacturer, why --callers: 112573
+trust domains, first apply: 278385
+trust domains, plan a plant: 225698
+trust domains, quarantine a plant: 82708

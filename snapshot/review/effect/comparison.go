@@ -5,6 +5,7 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -25,11 +26,14 @@ type comparison struct {
 	fleet         *clusterclass.Fleet
 	before, after *traffic.Builder
 	changes       []state.Change
-	units         []intent.Path // the units whose calls may differ, sorted by path
+	units         []intent.Path        // the units whose calls may differ, sorted by path
+	patterns      func() []intent.Path // the services whose trust domain patterns differ
 	groups        *clusterclass.Names
 	isRedacted    bool // the builders hold foreign calls, see [AddForeignCalls]
 
 	otherListeners map[applied.PodsKey]bool // the results of hasOtherListener
+	// If only a few cluster records change, these are the only clusters on which a listener may differ. Otherwise it is nil.
+	drainingClusters map[intent.Path]bool
 }
 
 // newComparison finds the units and clusters that are affected by changes, the differences between f's two
@@ -54,6 +58,7 @@ func newComparisonWith(f *clusterclass.Fleet, changes []state.Change, known []re
 		changes:        changes,
 		before:         traffic.NewBuilder(old, f),
 		after:          traffic.NewBuilder(next, f),
+		patterns:       sync.OnceValue(func() []intent.Path { return affected.ServicesWithChangedPatterns(old, next, changes) }),
 		groups:         clusterclass.NewNames(f, known),
 		otherListeners: map[applied.PodsKey]bool{},
 	}
@@ -77,6 +82,7 @@ func newComparisonWith(f *clusterclass.Fleet, changes []state.Change, known []re
 
 // chooseAll selects all clusters of the affected units for evaluation.
 func (c *comparison) chooseAll() {
+	c.drainingClusters = nil
 	var clusters clusterclass.Lists
 	for _, st := range c.fleet.States {
 		clusters.AddUnits(st, c.units)
@@ -87,6 +93,11 @@ func (c *comparison) chooseAll() {
 // chooseNearby selects the changed clusters for evaluation, and for each service the clusters that addNearby adds. It
 // selects nothing if it returns false.
 func (c *comparison) chooseNearby(changed []intent.Path, addNearby nearbyFunc) bool {
+	c.drainingClusters = map[intent.Path]bool{}
+	for _, cluster := range changed {
+		c.drainingClusters[cluster] = true
+	}
+
 	byCallee := map[string]*clusterclass.Lists{}
 	for _, st := range c.fleet.States {
 		for _, service := range clusterclass.ServicesOf(st, c.units) {
@@ -118,7 +129,7 @@ const maxLocalChange = 50
 // callers of both.
 func (c *comparison) addNeighbors(clusters *clusterclass.Lists, st *state.State, service *intent.Object, changed []intent.Path) bool {
 	servers := serversNaming(st, service, changed)
-	if c.changesAdmittedAddresses(service) {
+	if slices.Contains(c.patterns(), service.Path) || c.changesAdmittedAddresses(service) {
 		servers = topology.ServerClusters(st, service)
 	}
 	if len(servers) > maxLocalChange {
@@ -126,6 +137,7 @@ func (c *comparison) addNeighbors(clusters *clusterclass.Lists, st *state.State,
 	}
 	for _, server := range servers {
 		if !slices.Contains(changed, server) && c.hasOtherListener(c.after.PodsOf(service, server)) {
+			c.drainingClusters[server] = true
 			clusters.AddCallers(st, []*intent.Object{service}, server)
 		}
 	}
@@ -157,16 +169,11 @@ func (c *comparison) addCallers(clusters *clusterclass.Lists, st *state.State, s
 	return true
 }
 
-// serversNaming returns the serving clusters of service whose policies may refer to identities on clusters,
-// either to admit them or to exclude them from a pattern.
+// serversNaming returns the serving clusters of service whose policies may list identities on clusters.
 func serversNaming(st *state.State, service *intent.Object, clusters []intent.Path) []intent.Path {
 	var servers [][]intent.Path
 	visibility := topology.VisibilityOf(st, service)
 	for _, cluster := range clusters {
-		isInSharedScope := st.Get(cluster) != nil && visibility.Scope().IsShared()
-		if isInSharedScope && st.Get(cluster).ClusterSpec().TrustDomain != intent.IstioTrustDomain {
-			return topology.ServerClusters(st, service)
-		}
 		servers = append(servers, visibility.ServersFor(cluster))
 	}
 	return state.UniteClusters(servers...)

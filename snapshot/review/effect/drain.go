@@ -127,7 +127,7 @@ func (c *comparison) drains() (out []response.Drain) {
 			}
 			servers = append(servers, cluster.ClusterName())
 			switch pods := s.PodsOf(service, cluster); {
-			case !c.hasOtherListener(pods):
+			case c.drainingClusters != nil && !c.drainingClusters[cluster], !c.hasOtherListener(pods):
 			case !hasTCPPort || !slices.Equal(listenerConfig(before, pods, appliesToTCP), listenerConfig(after, pods, appliesToTCP)):
 				drained = append(drained, cluster.ClusterName())
 			case service.ServiceSpec().IsHTTP():

@@ -114,6 +114,16 @@ func TestPlanFindsWhatFullComparisonFinds(t *testing.T) {
 	}
 }
 
+// TestPlanOfRecords covers the shortcuts for writes of a few cluster records, in fleets with scopes and trust domains.
+func TestPlanOfRecords(t *testing.T) {
+	for e := range fleettest.RandomCampusEdits(t, 8) {
+		checkPlan(t, e)
+	}
+	for e := range fleettest.RandomRecordEdits(t, 15) {
+		checkPlan(t, e)
+	}
+}
+
 // checkPlan checks that the plan of e has the same effects as a full comparison.
 func checkPlan(t *testing.T, e fleettest.Edit) {
 	t.Helper()
