@@ -42,7 +42,7 @@ func (c *Client) Callers(ctx context.Context, q Question) (callers response.Call
 func (c *Client) CallerPeriods(ctx context.Context, q Question, from, to string) (periods response.CallerPeriods, err error) {
 	query := q.query()
 	maps.Copy(query, newQuery(map[string]string{"from": from, "to": to}))
-	err = c.Get(ctx, "/v2/caller-periods", query, &periods)
+	err = c.getLong(ctx, "/v2/caller-periods", query, &periods)
 	return periods, err
 }
 

@@ -13,11 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/review/traffic"
 )
 
-// One answer evaluates at most this many revisions, for at most this long.
-const (
-	maxEvaluatedRevisions = 1000
-	maxEvaluationTime     = 10 * time.Second
-)
+// answerTime is the part of a tenant's time limit that is kept for finishing a truncated answer.
+const answerTime = 15 * time.Second
 
 // getCallerPeriods lists who could call a service during a period.
 func getCallerPeriods(r *request) (*rest.Response, error) {
@@ -53,9 +50,9 @@ func getCallerPeriods(r *request) (*rest.Response, error) {
 			"is revision "+q.From.String()+", but the period ends at revision "+q.To.Revision().String())
 	}
 	r.Present = r.State
-	start := time.Now()
-	q.IsExhausted = func(evaluated int) bool {
-		return evaluated >= maxEvaluatedRevisions || time.Since(start) > maxEvaluationTime
+	q.IsExhausted = func() bool {
+		deadline, isLimited := r.Context.Deadline()
+		return isLimited && time.Until(deadline) < answerTime
 	}
 
 	periods, err := audit.ListPeriods(r.Context, q)

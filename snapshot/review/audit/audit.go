@@ -26,8 +26,8 @@ type Query struct {
 	To           *state.State // the State at the end of the period
 	// ContextOf returns the sources for explaining the calls in an earlier State.
 	ContextOf func(*state.State) why.QueryContext
-	// IsExhausted reports whether to stop after that many revisions have been evaluated.
-	IsExhausted func(evaluated int) bool
+	// IsExhausted reports whether to stop before the next revision.
+	IsExhausted func() bool
 }
 
 // An access is what one caller may do from one cluster. A caller that is not an app has only an outcome.
@@ -60,7 +60,7 @@ func ListPeriods(ctx context.Context, q Query) (*response.CallerPeriods, error) 
 
 	st := q.To
 	since := max(st.HistoryHorizon(), st.LastGap("")) // the oldest State that is known
-	for evaluated := 1; ctx.Err() == nil; {
+	for ctx.Err() == nil {
 		last := st.LastChange()
 		if last == nil || last.Revision <= max(q.From, since) {
 			break
@@ -70,13 +70,12 @@ func ListPeriods(ctx context.Context, q Query) (*response.CallerPeriods, error) 
 			st = earlier
 			continue
 		}
-		if out.IsTruncated = q.IsExhausted(evaluated); out.IsTruncated {
+		if out.IsTruncated = q.IsExhausted(); out.IsTruncated {
 			out.Notes = append(out.Notes, fmt.Sprintf("The period is too large to evaluate at once, so the answer starts at revision %s: ask again with --to %[1]s.",
 				last.Revision))
 			break
 		}
-		evaluated++
-		before, err := q.accessIn(ctx, earlier)
+		before, err := q.accessBefore(ctx, earlier, st, changes, current)
 		if err != nil {
 			return nil, err
 		}

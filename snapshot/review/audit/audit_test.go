@@ -42,16 +42,10 @@ func TestOnlyRelevantRevisions(t *testing.T) {
 		evaluations := 0
 		periods, err := ListPeriods(t.Context(), Query{
 			Question: why.Question{Service: path}, From: start, To: st,
-			IsExhausted: func(evaluated int) bool { return evaluated >= limit },
+			IsExhausted: func() bool { return evaluations >= limit },
 			ContextOf: func(st *state.State) why.QueryContext {
 				evaluations++
-				return why.QueryContext{
-					State: st, IsPast: true, CanSee: func(intent.Path, ...intent.Path) bool { return true },
-					ExplainUnknown: func(intent.Path, intent.Revision) string { return "" },
-					Confirmed: func(...intent.Path) map[intent.Path]why.Confirmation {
-						return map[intent.Path]why.Confirmation{intent.ClusterPath("edge", "dc"): {Revision: st.Revision()}}
-					},
-				}
+				return contextOf(st)
 			},
 		})
 		if err != nil {
@@ -86,5 +80,20 @@ func TestGrantInWavesIsNoLoss(t *testing.T) {
 	want := map[access]response.Moment{web("granted", whole): {}, web("revoked", partial): {}, web("widened", limited): {}}
 	if !maps.Equal(want, before) {
 		t.Errorf("the earlier access is %v, want %v", before, want)
+	}
+}
+
+// contextOf returns the sources for a fleet in which every cluster has the configuration of st.
+func contextOf(st *state.State) why.QueryContext {
+	return why.QueryContext{
+		State: st, IsPast: true, CanSee: func(intent.Path, ...intent.Path) bool { return true },
+		ExplainUnknown: func(intent.Path, intent.Revision) string { return "" },
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]why.Confirmation {
+			assigned := map[intent.Path]why.Confirmation{}
+			for _, cluster := range clusters {
+				assigned[cluster] = why.Confirmation{Revision: st.Revision()}
+			}
+			return assigned
+		},
 	}
 }
