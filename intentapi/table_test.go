@@ -58,6 +58,10 @@ func TestTablePages(t *testing.T) {
 	diff(t, "in a group", all, s.column("clients?project=retail&group=prod", "Name"))
 	diff(t, "in another group", []string(nil), s.column("clients?group=staging", "Name"))
 	diff(t, "only paths", parse(t, `{"columns":[],"rows":[{"path":"`+service+`","cells":[]}]}`), s.must(200, "GET", "/v2/table/services?omitCells=true&path="+service, "").decoded(t))
+	withoutStatus := s.tablePages("clients?omitStatus=true&path=" + service)[0]
+	if slices.ContainsFunc(withoutStatus.Columns, func(c response.Column) bool { return c.Name == "Sync" || c.Name == "Health" }) {
+		t.Errorf("with omitStatus, the columns are %v", withoutStatus.Columns)
+	}
 	ofOtherKind := base64.RawURLEncoding.EncodeToString([]byte("1:/v2/projects/retail"))
 	for _, query := range []string{"continue=x", "continue=" + ofOtherKind, "limit=0", "labelSelector=%21%21", "omitCells=1"} {
 		s.must(400, "GET", "/v2/table/services?"+query, "")

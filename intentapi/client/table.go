@@ -15,6 +15,7 @@ type TableOptions struct {
 	Project, Group string      // as on the command line
 	Selector       string      // only objects that match this label selector
 	OmitCells      bool
+	OmitStatus     bool // of intents
 }
 
 // Table returns all pages of the table of a kind.
@@ -22,6 +23,9 @@ func (c *Client) Table(ctx context.Context, kind intent.Kind, o TableOptions) (t
 	query := newQuery(map[string]string{"path": string(o.Path), "project": o.Project, "group": o.Group, "labelSelector": o.Selector})
 	if o.OmitCells {
 		query.Set("omitCells", "true")
+	}
+	if o.OmitStatus {
+		query.Set("omitStatus", "true")
 	}
 	for hasNext := true; hasNext; {
 		var page response.Table

@@ -61,12 +61,16 @@ func getTable(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	omitStatus, err := r.BoolParameter("omitStatus")
+	if err != nil {
+		return nil, err
+	}
 	q, err := r.listQuery()
 	if err != nil {
 		return nil, err
 	}
 	table := &response.Table{}
-	builder := &rowBuilder{request: r}
+	builder := &rowBuilder{request: r, omitsStatus: omitStatus}
 	hasMore := false
 	for o := range r.listMatching(&q) {
 		hasMore = len(table.Rows) == q.limit || builder.deliveries() > maxPageDeliveries

@@ -78,7 +78,8 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 	var sections []section
 	var listed []string // columns that are omitted because a section shows them in detail
 	for _, kind := range partsOf[p.Kind()] {
-		parts, err := readTable(cmd, c, kind, client.TableOptions{Path: p})
+		// The status of a service covers its parts.
+		parts, err := readTable(cmd, c, kind, client.TableOptions{Path: p, OmitStatus: p.Kind() == intent.KindService})
 		if err != nil {
 			return nil, err
 		}
