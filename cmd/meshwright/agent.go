@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"runtime/debug"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -55,9 +54,7 @@ func newAgent(env cli.Environment) *cobra.Command {
 			if err := o.finish(cmd); err != nil {
 				return cli.Usagef("%w", err)
 			}
-			if env["GOGC"] == "" {
-				debug.SetGCPercent(agentGCPercent)
-			}
+			cli.SetGCPercent(agentGCPercent)
 			return agent.Run(cmd.Context(), o.config)
 		},
 	}

@@ -33,6 +33,9 @@ listed in ` + "`meshwright help reference/warnings`" + `.
 
 The exit code is 0 if the files have no errors, and 2 otherwise.`
 
+// validateGCPercent trades memory for CPU time: most of what the command allocates stays in use until it exits.
+const validateGCPercent = 300
+
 func newValidate() *cobra.Command {
 	var files fileFlags
 	var acceptFiles []string
@@ -44,6 +47,7 @@ func newValidate() *cobra.Command {
 			"  meshwright validate -f intents -R --strict   # in CI, where a misspelled app must fail",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			cli.SetGCPercent(validateGCPercent)
 			accepted, err := readAcceptFiles(acceptFiles)
 			if err != nil {
 				return cli.Usagef("%w", err)
