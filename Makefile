@@ -313,6 +313,10 @@ bench-data-center: build install-mesh ## Measure what up to 10,000 shops, and 2,
 bench-cluster: build install-mesh ## Measure what the generated objects cost istiod, a sidecar and the agent (50 minutes). Requires root. PART=shop runs some cases.
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -parallel=1 -timeout=0 -run '^TestCostFigures$$/./$(PART)' ./traffic $(BENCHFLAGS)
 
+.PHONY: bench-sidecars
+bench-sidecars: build install-mesh ## Measure what istiod sends to 100 simulated sidecars (10 minutes). Requires root. PART=default runs one case.
+	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -timeout=0 -run '^TestCrowdFigures$$/$(PART)' ./traffic
+
 .PHONY: test-kubernetes
 test-kubernetes: build build-controller build-istiod install-kubernetes install-argocd ## Test bundles, IntentSets and Helm charts with a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=60m $(TESTFLAGS) ./kubernetes
@@ -348,7 +352,7 @@ test-faults: build ## Kill, stop, disconnect and flood real nodes, and break the
 
 .PHONY: test-benchmarks
 test-benchmarks: build build-istiod ## Run small cases of the benchmarks, to check that they still work (3 minutes).
-	$(TEST_BENCH) -name check -shops 20 -services 60 -rounds 1 -run 'TestCompany/with_agents|TestCarrier/100_sites,_no_agents|TestManufacturer/60_plants,_no_agents|TestB6/Meshwright|TestB10/no_gateways,_100_shops|TestB11/200_services|TestCapacityAgents/one_node|TestCapacityInstallers/shops'
+	$(TEST_BENCH) -name check -shops 20 -services 60 -rounds 1 -run 'TestCompany/both|TestCarrier/100_sites,_trust|TestManufacturer/60_plants,_plain|TestB6/Meshwright|TestB10/no_gateways,_100_shops|TestB11/200_services|TestCapacityAgents/one_node|TestCapacityInstallers/shops'
 
 .PHONY: test-linearizability
 test-linearizability: ## Check random histories of the store for linearizability. HISTORIES sets the number (default: 1000).
@@ -447,6 +451,10 @@ bench-carrier: build ## Measure daily work with up to 2,000 sites that all diffe
 .PHONY: bench-manufacturer
 bench-manufacturer: build ## Measure daily work with up to 300 plants and 400 services. PART=60_plants runs one size. Takes a baseline like bench-company.
 	$(TEST_BENCH) -run '^TestManufacturer$$/$(PART)' -name manufacturer
+
+.PHONY: bench-agent-work
+bench-agent-work: build ## Measure what agents and trust domains cost the hub, with 300 plants. PART=both runs some cases. Takes a baseline like bench-company.
+	$(TEST_BENCH) -run '^TestAgentWork$$/$(PART)' -name agent-work
 
 .PHONY: bench-sites
 bench-sites: build ## Measure a new site among 1,000 with centers, and among 300 with scope fleet. PART=centers runs some cases.

@@ -18,10 +18,13 @@ import (
 func TestCarrier(t *testing.T) {
 	part := newPart(t, "a carrier: each site has its own group with 8 services, and calls the 4 services of its region's core")
 	part.Settings["all"] = "CPU is the node's, until it is idle"
-	part.Settings["with agents"] = "each site has a simulated agent, which reports"
+	part.Settings["both"] = "each site has its own trust domain, and a simulated agent, which reports"
 
 	for _, carrier := range []fleettest.Carrier{{Sites: 100, Regions: 1}, {Sites: 400, Regions: 1}, {Sites: 2000, Regions: 4}} {
-		for _, variant := range agentVariants {
+		for _, variant := range fleetVariants {
+			if !variant.hasTrustDomains {
+				continue // a carrier always has them
+			}
 			compareBinaries(t, part, fmt.Sprintf("%d sites, %s", carrier.Sites, variant.name), func(r row) {
 				c := &carrierHub{siteHub: siteHub{hub: r.startNode()}, carrier: carrier, etags: map[string]string{}}
 				c.measure(variant.hasAgents)
@@ -33,7 +36,8 @@ func TestCarrier(t *testing.T) {
 // siteHub is a node whose sites may have simulated agents.
 type siteHub struct {
 	*hub
-	sites *xdsclients.Fleet // nil without agents
+	sharesTrustDomain bool              // all sites have Istio's default
+	sites             *xdsclients.Fleet // nil without agents
 }
 
 // carrierHub is a node with a carrier.
@@ -49,9 +53,7 @@ func siteName(i int) string { return fmt.Sprint("site-", i) }
 func (c *carrierHub) measure(hasAgents bool) {
 	c.step("the first apply", func() { c.command("apply -f -", c.carrier.Documents()) })
 	if hasAgents {
-		c.connectAgents(c.carrier.Sites, siteName, func(i int) intent.Locality {
-			return intent.Locality{Region: fmt.Sprint("r", i%c.carrier.Regions), Zone: "z1"}
-		})
+		c.step("all agents connect", func() { c.startAgents(c.carrier.Sites, siteName, c.carrier.Locality) })
 	}
 	pollAll := func() {
 		for i := range c.carrier.Sites {
@@ -71,19 +73,20 @@ func (c *carrierHub) measure(hasAgents bool) {
 	c.add(memoryMetric, c.memory(c.pid))
 }
 
-func (c *siteHub) connectAgents(sites int, nameOf func(int) string, localityOf func(int) intent.Locality) {
+// startAgents connects an agent for each site, and waits until all have reported.
+func (c *siteHub) startAgents(sites int, nameOf func(int) string, localityOf func(int) intent.Locality) {
 	c.sites = c.agents(sites, nameOf)
 	ofShop := c.sites.Facts
 	c.sites.Facts = func(i int, watchlist intent.Watchlist) *intent.ClusterFacts {
 		facts := ofShop(i, watchlist)
-		facts.Meshes[0].TrustDomain = nameOf(i) + ".example"
+		if !c.sharesTrustDomain {
+			facts.Meshes[0].TrustDomain = nameOf(i) + ".example"
+		}
 		facts.Kubernetes.Localities = []intent.Locality{localityOf(i)}
 		return facts
 	}
-	c.step("all agents connect", func() {
-		c.sites.Start(c, sites, 0)
-		c.awaitReports(c.sites, sites)
-	})
+	c.sites.Start(c, sites, 0)
+	c.awaitReports(c.sites, sites)
 }
 
 func (c *carrierHub) command(line, input string) {

@@ -19,15 +19,15 @@ import (
 func TestCompany(t *testing.T) {
 	part := newPart(t, "a company: 12 clusters, and teams with 20 services that have five clients each")
 	part.Settings["all"] = "CPU is the sum of the command's and the node's, until the node and the agents are idle"
-	part.Settings["with agents"] = "each cluster has its own trust domain, and a real agent without an istiod or an API server"
+	part.Settings["both"] = "each cluster has its own trust domain, and a real agent without an istiod or an API server"
 
 	sizes := []int{500, 2000}
 	if *servicesFlag > 0 {
 		sizes = []int{*servicesFlag}
 	}
 	for _, services := range sizes {
-		for _, variant := range agentVariants {
-			company := fleettest.Company{Teams: services / fleettest.ServicesPerTeam, HasTrustDomains: variant.hasAgents}
+		for _, variant := range fleetVariants {
+			company := fleettest.Company{Teams: services / fleettest.ServicesPerTeam, HasTrustDomains: variant.hasTrustDomains}
 			compareBinaries(t, part, fmt.Sprintf("%d services, %s", services, variant.name), func(r row) {
 				r.measureCompany(company, variant.hasAgents)
 			})
@@ -35,10 +35,11 @@ func TestCompany(t *testing.T) {
 	}
 }
 
-var agentVariants = []struct {
-	name      string
-	hasAgents bool
-}{{"no agents", false}, {"with agents", true}}
+// fleetVariants separate the cost of agents from that of a trust domain for each cluster.
+var fleetVariants = []struct {
+	name                       string
+	hasAgents, hasTrustDomains bool
+}{{"plain", false, false}, {"agents", true, false}, {"trust domains", false, true}, {"both", true, true}}
 
 // compareBinaries measures this build and the baseline in turns, so that load spikes affect them equally.
 func compareBinaries(t *testing.T, part *report.Part, name string, measure func(row)) {

@@ -14,14 +14,14 @@ import (
 func TestManufacturer(t *testing.T) {
 	part := newPart(t, "a manufacturer: each team has 6 services in half of the plants, and 4 in the 3 data centers")
 	part.Settings["all"] = "CPU and allocations are the node's, until it is idle"
-	part.Settings["with agents"] = "each plant has its own trust domain, and a simulated agent, which reports"
+	part.Settings["both"] = "each plant has its own trust domain, and a simulated agent, which reports"
 
 	for _, size := range []fleettest.Manufacturer{{Plants: 60, Teams: 8}, {Plants: 300, Teams: 40}} {
-		for _, variant := range agentVariants {
+		for _, variant := range fleetVariants {
 			manufacturer := size
-			manufacturer.HasTrustDomains = variant.hasAgents
+			manufacturer.HasTrustDomains = variant.hasTrustDomains
 			compareBinaries(t, part, fmt.Sprintf("%d plants, %s", manufacturer.Plants, variant.name), func(r row) {
-				m := &manufacturerHub{siteHub: siteHub{hub: r.startNode()}, manufacturer: manufacturer}
+				m := &manufacturerHub{siteHub: siteHub{hub: r.startNode(), sharesTrustDomain: !variant.hasTrustDomains}, manufacturer: manufacturer}
 				m.measure(variant.hasAgents)
 			})
 		}
@@ -39,7 +39,7 @@ func (m *manufacturerHub) measure(hasAgents bool) {
 		m.step(step.Name, func() { m.command(step) })
 	}
 	if hasAgents {
-		m.connectAgents(m.manufacturer.Plants, func(i int) string { return fmt.Sprint("plant-", i) }, fleettest.PlantLocality)
+		m.step("all agents connect", func() { m.startAgents(m.manufacturer.Plants, plantName, fleettest.PlantLocality) })
 	}
 
 	for _, step := range m.manufacturer.ReadingSteps() {

@@ -156,10 +156,11 @@ func TestB2(t *testing.T) {
 
 func TestB3(t *testing.T) {
 	part := newPart(t, "10,000 delta edges with 100 objects, one change a second to all", cpuMetric, p99Metric)
-	const generated, distinct = ours + ", intents", ours + ", all different"
+	const generated, distinct, oneType = ours + ", intents", ours + ", all different", ours + ", one type"
+	part.Settings[oneType] = "each edge subscribes only to the type that changes, as those of go-control-plane do, instead of all of an istiod's"
 	part.Settings[distinct] = "each shop also has a VirtualService of its own, so that no two share a view or a message"
 	part.Settings[generated] = "all shops call 20 services, which gives each 120 objects; a change of a routing rule changes two"
-	for _, name := range []string{ours, generated, distinct, peers.Naive, peers.LinearCache} {
+	for _, name := range []string{ours, oneType, generated, distinct, peers.Naive, peers.LinearCache} {
 		run(t, part, name, func(r row) {
 			var p *pushes
 			if name == generated {
@@ -169,6 +170,9 @@ func TestB3(t *testing.T) {
 			}
 			if name == distinct {
 				p.hub.addOwnRoutes(p.clients)
+			}
+			if name == oneType {
+				p.fleet.Types = []string{peers.RouteType}
 			}
 			p.measureFleet(8, time.Second)
 		})

@@ -3,6 +3,8 @@ package fleettest
 import (
 	"fmt"
 	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // A Carrier has sites that all differ. Each site is a cluster with its own group, trust domain and eight services, f0 to
@@ -31,6 +33,11 @@ func (c Carrier) Documents() string {
 		all.WriteString(c.site(site))
 	}
 	return all.String()
+}
+
+// Locality returns the region and the zone of a site.
+func (c Carrier) Locality(site int) intent.Locality {
+	return intent.Locality{Region: fmt.Sprint("r", site%c.Regions), Zone: "z1"}
 }
 
 // NextSite returns one more site, and the services of its core with their new clients.
