@@ -33,7 +33,8 @@ func newCluster(t *testing.T, name, dir string, blocks []*doctest.Block, familie
 	})
 	// The terminals of all clusters belong to one user. Istio's public images can't be pulled.
 	s.shell.Exec(t, "set -o pipefail; export MESHWRIGHT_CONTEXTS_FILE=$PWD/contexts.yaml ISTIO_OPTIONS='--set global.hub=registry.example/istio,global.tag=1.31.0'")
-	s.shell.Replace("~/istio-1.31.0", bin+"/pods/istio")
+	s.shell.Replace("~/istio-1.31.6", bin+"/pods/istio")
+	s.shell.Replace("global.tag=1.31.6", "global.tag=1.31.0") // the pages name the release that users should run
 	s.shell.Replace("~/", dir+"/")
 	return s
 }
