@@ -264,6 +264,37 @@ func TestDocsIndex(t *testing.T) {
 	}
 }
 
+// The most words that the handwritten pages for users may have, in all and in the first month. A commit that adds a
+// feature may raise these numbers, and says why.
+const (
+	maxManualWords     = 93_500
+	maxFirstMonthWords = 11_200
+)
+
+// TestManualIsShort counts the words as wc does, so the examples count too.
+func TestManualIsShort(t *testing.T) {
+	uncounted := []string{"commands.md", "fields.md", "metrics.md", "warnings.md"} // lists for look-up
+	_, index, _ := strings.Cut(testfile.Read(t, "docs/README.md"), "\n## Your first month\n")
+	firstMonth, _, _ := strings.Cut(index, "\n## ")
+
+	var all, inFirstMonth int
+	for _, file := range listFiles(t, ".md") {
+		page, isInDocs := strings.CutPrefix(filepath.ToSlash(file), "docs/")
+		if !isInDocs || strings.HasPrefix(page, "design/") || slices.Contains(uncounted, filepath.Base(file)) {
+			continue
+		}
+		words := len(strings.Fields(testfile.Read(t, file)))
+		all += words
+		if strings.Contains(firstMonth, "]("+page+")") {
+			inFirstMonth += words
+		}
+	}
+	if all > maxManualWords || inFirstMonth > maxFirstMonthWords || inFirstMonth == 0 {
+		t.Errorf("the manual has %d words, and its first month %d, but the limits are %d and %d: cut what an error, a dry run or doctor says",
+			all, inFirstMonth, maxManualWords, maxFirstMonthWords)
+	}
+}
+
 // TestConflictsRecordTheirMentions checks that the packages that detect conflicts name objects with
 // document.Mention. Otherwise, a message that names an object would not be hidden from tenants of other
 // projects.
