@@ -41,8 +41,9 @@ func incomingLogs(context networking.EnvoyFilter_PatchContext) []*networking.Env
 		ofRequest = append(slices.Clip(ofRequest), hostAttribute)
 	}
 
+	denials := append([]any{matchDenial(httpRBAC, "enforced_engine_result")}, matchDryRunDenials(httpRBAC)...)
 	requests := agentLog(
-		matchAny(slices.Concat(matchFailedRequests(), []any{matchDenial(httpRBAC, "enforced_engine_result")}, matchDryRunDenials(httpRBAC))...),
+		matchAny(append(matchFailedRequests(), denials...)...),
 		slices.Concat(ofListener, ofCall, ofRequest, auditAttributes(httpRBAC)))
 	connections := agentLog(
 		matchAny(append([]any{matchFailedConnections(), matchExpression(isDenied)}, matchDryRunDenials(networkRBAC)...)...),
